@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Demo.Processes;
 namespace NexaLoak.Benchmarks.Fleet;
 
 /// <summary>
-/// What a node costs and how fast it is there: real <c>nexaloak serve</c> processes on loopback, timed from outside.
+/// What a node costs and how fast it is there: real <c>nexaloak node serve</c> processes on loopback, timed from outside.
 /// <c>fleet [--nodes N] [--rounds N] [--idle SECONDS] [--program FILE]</c>
 /// </summary>
 internal static class FleetFigures

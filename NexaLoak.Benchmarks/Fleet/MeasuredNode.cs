@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Configuration;
 
 namespace NexaLoak.Benchmarks.Fleet;
 
-/// <summary>One <c>nexaloak serve</c> process, watched from outside.</summary>
+/// <summary>One <c>nexaloak node serve</c> process, watched from outside.</summary>
 /// <param name="folder">Folder of its configuration.</param>
 /// <param name="api">Where its API listens.</param>
 /// <param name="program">A single-file build; <c>null</c> for the build that this program was made with.</param>

@@ -23,7 +23,7 @@ using Raft.Storage.Faster;
 namespace NexaLoak.Benchmarks.Fleet;
 
 /// <summary>
-/// What many users cost a fleet: real <c>nexaloak serve</c> processes on loopback, a V2Ray each.
+/// What many users cost a fleet: real <c>nexaloak node serve</c> processes on loopback, a V2Ray each.
 /// <c>users [--servers N] [--users N] [--idle SECONDS] [--program FILE]</c>
 /// </summary>
 internal sealed class UserFigures : IAsyncDisposable

@@ -6,12 +6,12 @@ using NexaLoak.Orchestrator.Features.Membership.Addresses;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak address</c>: manages the servers' IP addresses.</summary>
+/// <summary><c>nexaloak servers address</c>: manages the servers' IP addresses.</summary>
 internal static class AddressCommand
 {
     public static Command Build() =>
         new Command("address", "Manage the servers' IP addresses.") { BuildSet(), SpareAddressCommand.Build() }.WithExamples(
-            "nexaloak address set n1=203.0.113.9"
+            "nexaloak servers address set n1=203.0.113.9"
         );
 
     private static Command BuildSet()
@@ -44,8 +44,8 @@ internal static class AddressCommand
                     return node.WantsJson ? JsonSerializer.Serialize(moved, AddressOperations.Set.ResponseType!) : Describe(moved);
                 }));
         return command.WithExamples(
-            "nexaloak address set n1=203.0.113.9",
-            "nexaloak address set n1=203.0.113.9 n2=198.51.100.4 n3=192.0.2.7"
+            "nexaloak servers address set n1=203.0.113.9",
+            "nexaloak servers address set n1=203.0.113.9 n2=198.51.100.4 n3=192.0.2.7"
         );
     }
 

@@ -11,7 +11,7 @@ using Command = System.CommandLine.Command;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak admit</c>: says which servers may vote, and renews the certificates of those that do.</summary>
+/// <summary><c>nexaloak servers admit</c>: says which servers may vote, and renews the certificates of those that do.</summary>
 internal static class AdmitCommand
 {
     private const int FaultTolerantVoters = 3;
@@ -20,7 +20,7 @@ internal static class AdmitCommand
     private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    private static readonly Argument<string[]> Names = new("NAME")
+    private static readonly Argument<string[]> Names = new("SERVER")
     {
         Description = "The servers to admit. Without a name, list all servers and change nothing.",
         Arity = ArgumentArity.ZeroOrMore,
@@ -47,7 +47,7 @@ internal static class AdmitCommand
         {
             Names, AuthorityOption.Option, Ask, Wait,
         };
-        command.WithExamples("nexaloak admit n4 n5 --authority fleet --wait", "nexaloak admit --authority fleet");
+        command.WithExamples("nexaloak servers admit n4 n5 --authority fleet --wait", "nexaloak servers admit --authority fleet");
         command.SetAction(RunAsync);
         return command;
     }

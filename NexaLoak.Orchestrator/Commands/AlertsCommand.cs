@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Alerts;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -15,12 +17,12 @@ internal static class AlertsCommand
     };
     private static readonly Argument<string?> Server = new("SERVER")
     {
-        Description = "Mute only this server's alerts.",
+        Description = "Only this server's alerts.",
         Arity = ArgumentArity.ZeroOrOne,
     };
     private static readonly Option<int> Hours = new("--hours")
     {
-        Description = "Duration in hours; 0 unmutes.",
+        Description = "Duration in hours.",
         HelpName = "N",
         DefaultValueFactory = _ => 2,
     };
@@ -43,19 +45,24 @@ internal static class AlertsCommand
         test.WithExamples("nexaloak alerts test");
         test.SetPost(_ => "alerts/test");
         var mute = new Command("mute", "Mute alerts for a number of hours.") { Server, Hours, LocalNode.Config, LocalNode.Json };
-        mute.WithExamples("nexaloak alerts mute n4 --hours 8", "nexaloak alerts mute n4 --hours 0");
-        mute.SetPost(arguments =>
-            string.Create(CultureInfo.InvariantCulture, $"alerts/mute?server={Uri.EscapeDataString(arguments.GetValue(Server) ?? "")}&minutes={arguments.GetValue(Hours) * MinutesPerHour}"));
+        mute.WithExamples("nexaloak alerts mute n4 --hours 8");
+        mute.Calls(
+            () => AlertOperations.Mute,
+            arguments => new AlertMuteRequest(arguments.GetValue(Hours) * MinutesPerHour, arguments.GetValue(Server)));
+        Command unmute = Verbs.Create("unmute", "Send alerts again.", Server)
+            .Calls(() => AlertOperations.Mute, arguments => new AlertMuteRequest(Minutes: 0, arguments.GetValue(Server)))
+            .WithExamples("nexaloak alerts unmute n4");
         var command = new Command("alerts", "Show open alerts; configure, test or mute them.")
         {
             set,
             test,
             mute,
+            unmute,
             LocalNode.Config,
             LocalNode.Json,
         };
         command.WithExamples("nexaloak alerts");
         command.SetQuery("alerts/");
-        return command;
+        return command.WithDefaultVerb("nexaloak alerts list", "List the open alerts.");
     }
 }

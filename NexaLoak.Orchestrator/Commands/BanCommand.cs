@@ -1,19 +1,13 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Bans;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak ban</c>: who keeps which server from its users, and who says so.</summary>
+/// <summary><c>nexaloak bans</c>: who keeps which server from its users, and who says so.</summary>
 internal static class BanCommand
 {
-    private static readonly Argument<string> Name = new("NAME") { Description = "The server's name, as in 'nexaloak status'." };
-
-    private static readonly Argument<string?> Document = new("FILE")
-    {
-        Description = "The observer config; - for standard input. Without it, list the observers.",
-        Arity = ArgumentArity.ZeroOrOne,
-    };
-
     private static readonly Argument<string> Probe = new("NAME") { Description = "A name for the probe." };
     private static readonly Option<string?> Network = new("--network")
     {
@@ -21,65 +15,65 @@ internal static class BanCommand
         HelpName = "NAME",
     };
     private static readonly Option<string?> Country = new("--country") { Description = "The network's country, such as IR.", HelpName = "NAME" };
-    private static readonly Option<bool> Revoke = new("--revoke") { Description = "Revoke the probe's token." };
+    private static readonly Option<bool> Revoke = new("--revoke") { Hidden = true };
 
-    public static Command Build()
+    public static Command Build() =>
+        new Command("bans", "Show servers that a censor blocks; set up observers and leak containment.")
+        {
+            Verbs.Create("list", "List each server's ban state, and which networks reach it.")
+                .Calls(() => BanOperations.List, _ => new PageRequest())
+                .WithExamples("nexaloak bans list"),
+            Verbs.Create("confirm", "Mark a server as banned and remove it from DNS, despite any safeguard.", NameArguments.Server)
+                .Calls(() => BanOperations.Confirm, NameArguments.ReadServer)
+                .WithExamples("nexaloak bans confirm n4"),
+            Verbs.Create("clear", "Mark a server as not banned, so that it returns to DNS.", NameArguments.Server)
+                .Calls(() => BanOperations.Clear, NameArguments.ReadServer)
+                .WithExamples("nexaloak bans clear n4"),
+            BuildObservers(),
+            BuildProbes(),
+        }.WithExamples("nexaloak bans list", "nexaloak bans clear n4");
+
+    private static Command BuildObservers()
     {
-        var list = new Command("list", "List each server's ban state, and which networks reach it.") { LocalNode.Config, LocalNode.Json };
-        list.WithExamples("nexaloak ban list");
-        list.SetQuery("bans");
-        var observers = new Command("observers", "List or set the observers that test the servers from the users' countries.")
-        {
-            Document,
-            LocalNode.Config,
-            LocalNode.Json,
-        };
-        observers.WithExamples("nexaloak ban observers observers.json");
-        observers.SetAction(ObserversAsync);
-        return new Command("ban", "Show servers that a censor blocks; confirm or clear a ban.")
-        {
-            list,
-            BuildSettle("confirm", "Mark a server as banned and remove it from DNS, even if a safeguard holds the ban back.")
-                .WithExamples("nexaloak ban confirm n4"),
-            BuildSettle("clear", "Mark a server as not banned, so that it returns to DNS.").WithExamples("nexaloak ban clear n4"),
-            observers,
-            BuildProbe(),
-        }.WithExamples("nexaloak ban list", "nexaloak ban clear n4");
+        var file = new Argument<string?>("FILE") { Description = "The observer config; - for standard input." };
+        return Verbs.Create("observers", "List or set the observers that test the servers from the users' countries.")
+            .WithChange(Verbs.Create("set", "Set them.", file).WithExamples("nexaloak bans observers set observers.json"), ObserversAsync)
+            .WithDefaultVerb("nexaloak bans observers list", "List them, with the probes.")
+            .WithExamples("nexaloak bans observers");
     }
 
-    private static Command BuildProbe()
+    private static Command BuildProbes()
     {
-        var command = new Command("probe", "Create a token for 'nexaloak probe', which tests the servers from inside a country.")
+        Command add = Verbs.Create("add", "Create a token for 'nexaloak bans probes run'.", Probe, Network, Country, Revoke);
+        add.SetAction((arguments, cancellation) => arguments.GetValue(Revoke)
+            ? OperationCalls.PrintAsync(ProbeOperations.Delete, ReadName(arguments), arguments, cancellation)
+            : OperationCalls.PrintAsync(ProbeOperations.Create, ReadNew(arguments), arguments, cancellation));
+        return new Command("probes", "Test the servers from your own machines inside a country.")
         {
-            Probe, Network, Country, Revoke, LocalNode.Config, LocalNode.Json,
-        };
-        command.WithExamples("nexaloak ban probe home --network AS64501 --country IR", "nexaloak ban probe home --revoke");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node =>
-        {
-            string path = $"probes/{Uri.EscapeDataString(arguments.GetRequiredValue(Probe))}";
-            return arguments.GetValue(Revoke)
-                ? node.DeleteAsync(path, cancellation)
-                : node.PostAsync(
-                    V1Url.Of(path, ("network", arguments.GetValue(Network)), ("country", arguments.GetValue(Country))), "", cancellation);
-        }));
-        return command;
+            Verbs.Create("list", "List the probes, with the other observers.")
+                .Calls(() => BanOperations.ListObservers, _ => new PageRequest())
+                .WithExamples("nexaloak bans probes list"),
+            add.WithExamples("nexaloak bans probes add home --network AS64501 --country IR"),
+            Verbs.Create("remove", "Revoke a probe's token.", Probe)
+                .Calls(() => ProbeOperations.Delete, ReadName)
+                .WithExamples("nexaloak bans probes remove home"),
+            ProbeCommand.Build(),
+        }.WithExamples("nexaloak bans probes list");
+
+        static NameRequest ReadName(ParseResult arguments) => new(arguments.GetRequiredValue(Probe));
+
+        static CreateProbeRequest ReadNew(ParseResult arguments) =>
+            new(arguments.GetRequiredValue(Probe), arguments.GetValue(Network), arguments.GetValue(Country));
     }
 
-    private static Command BuildSettle(string verb, string description)
+    private static async Task<int> ObserversAsync(string? file, ParseResult arguments, CancellationToken cancellationToken)
     {
-        var command = new Command(verb, description) { Name, LocalNode.Config, LocalNode.Json };
-        command.SetPost(arguments => $"bans/{Uri.EscapeDataString(arguments.GetRequiredValue(Name))}/{verb}");
-        return command;
-    }
-
-    private static async Task<int> ObserversAsync(ParseResult arguments, CancellationToken cancellationToken)
-    {
-        if (arguments.GetValue(Document) is not { } file)
+        if (file is null)
         {
-            return await LocalNode.AskAsync(arguments, node => node.GetAsync("observers", cancellationToken));
+            return await OperationCalls.PrintAsync(BanOperations.ListObservers, new PageRequest(), arguments, cancellationToken);
         }
 
-        string text = await TextInput.ReadAsync(file, "the observer config", cancellationToken);
-        return await LocalNode.AskAsync(arguments, node => node.PostAsync($"observers", text, cancellationToken));
+        var request = new ContentRequest(await TextInput.ReadAsync(file, "the observer config", cancellationToken));
+        return await OperationCalls.PrintAsync(BanOperations.SetObserverConfig, request, arguments, cancellationToken);
     }
 }

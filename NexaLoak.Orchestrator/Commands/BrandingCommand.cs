@@ -3,7 +3,7 @@ using NexaLoak.Orchestrator.Commands.Help;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak branding</c>: the title and the support link that users see.</summary>
+/// <summary><c>nexaloak admin branding</c>: the title and the support link that users see.</summary>
 internal static class BrandingCommand
 {
     private static readonly Option<string?> Title = new("--title")
@@ -26,7 +26,7 @@ internal static class BrandingCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak branding --title 'Example VPN' --support https://example.com/help");
+        command.WithExamples("nexaloak admin branding --title 'Example VPN' --support https://example.com/help");
         command.SetAction(
             (arguments, cancellation) =>
             {

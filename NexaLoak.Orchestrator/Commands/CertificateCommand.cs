@@ -1,10 +1,11 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Certificates;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak certificate</c>: that of the service's domain.</summary>
+/// <summary><c>nexaloak dns certificate</c>: that of the service's domain.</summary>
 internal static class CertificateCommand
 {
     // A name usually takes a minute: at most 3 for the name servers, and 2 for each of the CA's steps. Names are ordered in turn.
@@ -19,7 +20,7 @@ internal static class CertificateCommand
 
     private static readonly Option<bool> Agree = new("--agree") { Description = "Accept the CA's terms of service." };
 
-    private static readonly Option<string> Authority = new("--authority")
+    private static readonly Option<string> Authority = new("--acme-url", "--authority")
     {
         Description = "ACME directory URL of the CA.",
         HelpName = "URL",
@@ -28,7 +29,7 @@ internal static class CertificateCommand
 
     public static Command Build()
     {
-        var get = new Command("get", "Get a wildcard certificate for each name from Let's Encrypt, and renew them automatically.")
+        var get = new Command("enable", "Get a wildcard certificate for each name from Let's Encrypt, and renew them automatically.")
         {
             Agree,
             Email,
@@ -36,7 +37,7 @@ internal static class CertificateCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        get.WithExamples("nexaloak certificate get --agree --email you@example.com");
+        get.WithExamples("nexaloak dns certificate enable --agree --email you@example.com");
         get.Validators.Add(result =>
         {
             if (!result.GetValue(Agree))
@@ -45,26 +46,27 @@ internal static class CertificateCommand
             }
         });
         get.SetAction(GetAsync);
-        var stop = new Command("stop", "Stop renewing the certificate. It stays in use.") { LocalNode.Config, LocalNode.Json };
-        stop.WithExamples("nexaloak certificate stop");
-        stop.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync($"certificate", cancellation)));
-        var command = new Command("certificate", "Show, get or stop renewing the domain's TLS certificate.")
+        var stop = new Command("disable", "Stop renewing the certificate. It stays in use.") { LocalNode.Config, LocalNode.Json };
+        stop.WithExamples("nexaloak dns certificate disable");
+        stop.Calls(() => CertificateOperations.StopRenewal, _ => new EmptyRequest());
+        var command = new Command("certificate", "Show the domain's TLS certificate, or have the fleet get and renew it.")
         {
             get,
             stop,
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak certificate");
-        command.SetQuery("certificate");
-        return command;
+        command.WithExamples("nexaloak dns certificate");
+        command.Calls(() => CertificateOperations.Get, _ => new EmptyRequest());
+        return command.WithDefaultVerb("nexaloak dns certificate show", "Show its names, and when it expires.");
     }
 
     private static async Task<int> GetAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
         using var node = LocalNode.Connect(arguments, Patience);
-        string query = $"certificate?authority={Uri.EscapeDataString(arguments.GetValue(Authority)!)}&email={Uri.EscapeDataString(arguments.GetValue(Email)!)}";
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostAsync(query, "", cancellationToken));
+        var request = new IssueCertificateRequest(arguments.GetValue(Authority)!, arguments.GetValue(Email));
+        string result = await node.RenderAsync(CertificateOperations.Issue, request, cancellationToken);
+        await arguments.InvocationConfiguration.Output.WriteLineAsync(result);
         return 0;
     }
 }

@@ -47,7 +47,7 @@ internal static class CheckedOption
     public static Option<int?> Wait(string description)
     {
         const int Longest = 86_400;
-        var option = new Option<int?>("--wait") { Description = description, HelpName = "SECONDS" };
+        var option = new Option<int?>("--delay", "--wait") { Description = description, HelpName = "SECONDS" };
         option.Validators.Add(static result => Require(
             result, typed => int.TryParse(typed, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) && seconds <= Longest, $"is not a number from 0 to {Longest}."));
         return option;

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Provisioning;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -12,8 +14,7 @@ internal static class CloudsCommand
     private static readonly Argument<string?> Document = new("FILE")
     {
         Description = "The cloud config, with providers and limits. The scripts that it names are uploaded too. "
-            + "Tokens and regions are checked. Without it, show providers, limits and costs.",
-        Arity = ArgumentArity.ZeroOrOne,
+            + "Tokens and regions are checked.",
     };
 
     public static Command Build()
@@ -30,49 +31,47 @@ internal static class CloudsCommand
         resume.SetPost(_ => "clouds/resume");
         var command = new Command("clouds", "Show or set cloud providers, cost limits and autoscaling.")
         {
-            Document,
             LocalNode.Config,
             LocalNode.Json,
             resume,
         };
-        command.WithExamples("nexaloak clouds", "nexaloak clouds clouds.json");
+        command.WithExamples("nexaloak clouds");
         var allow = new Command("allow-deletions", "Resume automatic deletions after a restore or a recovery.")
         {
             LocalNode.Config, LocalNode.Json,
         };
         allow.WithExamples("nexaloak clouds allow-deletions");
         allow.SetPost(_ => "clouds/allow-deletions");
-        command.Add(
-            BuildDecision("keep", "Exempt an unknown server or an orphaned address from automatic deletion.")
-                .WithExamples("nexaloak clouds keep hetzner/4711")
-        );
-        command.Add(
-            BuildDecision("delete", "Delete an unknown server, an orphaned address, or the server of an unfinished order.")
-                .WithExamples("nexaloak clouds delete hetzner/4711")
-        );
-        command.Add(
-            BuildDecision("forget", "End a stuck deletion, after you have deleted the server at its provider.")
-                .WithExamples("nexaloak clouds forget hetzner/4711")
-        );
+        command.With(
+            BuildDecision(
+                "keep", () => ProvisioningOperations.KeepServer, "Exempt an unknown server or an orphaned address from automatic deletion."),
+            BuildDecision(
+                "delete",
+                () => ProvisioningOperations.DeleteServer,
+                "Delete an unknown server, an orphaned address, or the server of an unfinished order.",
+                OperationCalls.DryRun,
+                Confirmation.Yes),
+            BuildDecision(
+                "forget", () => ProvisioningOperations.ForgetServer, "End a stuck deletion, once you have deleted the server yourself."));
         command.Add(allow);
         command.Add(CloudTestCommand.Build());
-        command.SetAction(RunAsync);
-        return command;
+        Command set = Verbs.Create("set", "Set the cloud config.", Document).WithExamples("nexaloak clouds set clouds.json");
+        return command.WithChange(set, RunAsync).WithDefaultVerb("nexaloak clouds list", "List the providers, limits and costs.");
     }
 
-    private static Command BuildDecision(string verb, string description)
+    private static Command BuildDecision(string verb, Func<ApiOperation> operation, string description, params Option[] options)
     {
         var server = new Argument<string>("SERVER") { Description = "The server's name or address, or CLOUD/ID as in 'nexaloak clouds'." };
-        var command = new Command(verb, description) { server, LocalNode.Config, LocalNode.Json };
-        command.SetPost(arguments => $"clouds/{verb}?server={Uri.EscapeDataString(arguments.GetRequiredValue(server))}");
-        return command;
+        return Verbs.Create(verb, description, [server, .. options])
+            .Calls(operation, arguments => new CloudServerRequest(arguments.GetRequiredValue(server)))
+            .WithExamples($"nexaloak clouds {verb} hetzner/4711");
     }
 
-    private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
+    private static async Task<int> RunAsync(string? file, ParseResult arguments, CancellationToken cancellationToken)
     {
-        if (arguments.GetValue(Document) is not { } file)
+        if (file is null)
         {
-            return await LocalNode.AskAsync(arguments, node => node.GetAsync("clouds", cancellationToken));
+            return await OperationCalls.PrintAsync(ProvisioningOperations.GetClouds, new EmptyRequest(), arguments, cancellationToken);
         }
 
         string text = await TextInput.ReadAsync(file, "the cloud config", cancellationToken);
@@ -85,7 +84,7 @@ internal static class CloudsCommand
         }
 
         string bundle = new DocumentBundle(text, files).ToString();
-        return await LocalNode.AskAsync(arguments, node => node.PostAsync($"clouds", bundle, cancellationToken));
+        return await OperationCalls.PrintAsync(ProvisioningOperations.SetConfig, new ContentRequest(bundle), arguments, cancellationToken);
     }
 
     // What is wrong with the document, the node says.

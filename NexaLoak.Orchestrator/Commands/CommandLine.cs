@@ -24,7 +24,8 @@ internal static class CommandLine
                 await RunAsync(root, ["--help"]);
                 return Misused;
             case [Completer.Request, .. var words]:
-                await Console.Out.WriteAsync(string.Concat(Completer.Complete(root, words).Select(candidate => $"{candidate}\n")));
+                IEnumerable<string> candidates = await Completer.CompleteAsync(root, words, FleetNames.ListAsync);
+                await Console.Out.WriteAsync(string.Concat(candidates.Select(candidate => $"{candidate}\n")));
                 return 0;
             default:
                 return await RunAsync(root, OtherWords.Translate(args));
@@ -56,7 +57,7 @@ internal static class CommandLine
 #pragma warning restore CA1031
         {
             // Only a node's log gets the stack trace. It comes first, because 'nexaloak doctor' shows the last error line.
-            if (parsed.CommandResult.Command is { Name: "serve" } serve && serve.Parents.All(parent => parent is RootCommand))
+            if (parsed.CommandResult.Command.Action == root.Find("serve")?.Action)
             {
                 WriteError(error.ToString());
             }
@@ -72,64 +73,52 @@ internal static class CommandLine
     {
         RootCommand root = BuildCommands();
         root.Options.OfType<HelpOption>().Single().Action = new HelpPage();
+        ReleasedSpellings.AddTo(root);
         return root;
     }
 
     private static RootCommand BuildCommands() => new("Run a fleet of VPN servers, and keep its domain pointing at the healthy ones.")
     {
         UpCommand.Build(),
-        InitCommand.Build(),
-        InstallCommand.Build(),
-        ServeCommand.Build(),
+        DemoCommand.Build().With(EmulateCommand.Build()),
+        StatusCommand.Build(),
+        DashboardCommand.Build(),
+        UsersCommand.Build(),
+        AnnouncementsCommand.Build(),
+        AnnouncementsCommand.BuildReleased(),
+        VpnCommand.Build(),
+        ServersCommand.Build(),
+        CloudsCommand.Build(),
+        UpgradeCommand.Build(),
+        new Command("node", "Set up, run or recover this machine's node by hand.")
+        {
+            InitCommand.Build(),
+            InstallCommand.Build(),
+            JoinCommand.Build(),
+            ServeCommand.Build(),
+            TakeoverCommand.Build(),
+            RecoverCommand.Build(),
+            EdgeCommand.Build(),
+        }.WithExamples("nexaloak node takeover"),
+        DnsCommand.Build().With(CertificateCommand.Build(), CountriesCommand.Build()),
+        BanCommand.Build().With(ContainmentCommand.Build().WithDefaultVerb("nexaloak bans containment show", "Show its state.")),
+        MeshCommand.Build(),
+        DoctorCommand.Build(),
+        AlertsCommand.Build(),
+        SnapshotCommand.Build(),
+        new Command("admin", "Manage API tokens, webhooks and branding, or show the audit log.")
+        {
+            TokensCommand.Build(),
+            WebhooksCommand.Build(),
+            BrandingCommand.Build(),
+            TokensCommand.BuildAudit(),
+        }.WithExamples("nexaloak admin tokens list", "nexaloak admin audit"),
+        SecretsCommand.Build(),
+        CompletionCommand.Build(),
+        HelpCommand.Build(),
         DataPlaneCommand.Build(),
         TestDataPlaneCommand.Build(),
         SiteCommand.Build(),
-        JoinTokenCommand.Build(),
-        JoinCommand.Build(),
-        AdmitCommand.Build(),
-        LeaveCommands.BuildDrain(),
-        LeaveCommands.BuildUndrain(),
-        LeaveCommands.BuildRemove(),
-        CloudsCommand.Build(),
-        RentCommands.BuildProvision(),
-        RentCommands.BuildReplace(),
-        RentCommands.BuildScale(),
-        ContainmentCommand.Build(),
-        CountriesCommand.Build(),
-        BanCommand.Build(),
-        ProbeCommand.Build(),
-        SecretsCommand.Build(),
-        UpgradeCommand.Build(),
-        StatusCommand.Build(),
-        DashboardCommand.Build(),
-        LogsCommand.Build(),
-        AlertsCommand.Build(),
-        AnnounceCommand.Build(),
-        BrandingCommand.Build(),
-        TokensCommand.Build(),
-        TokensCommand.BuildAudit(),
-        DoctorCommand.Build(),
-        VpnCommand.Build(),
-        UsersCommand.Build(),
-        WebhooksCommand.Build(),
-        TrafficCommand.Build(),
-        SpeedCommand.Build(),
-        AddressCommand.Build(),
-        EntryCommand.Build(),
-        EdgeCommand.Build(),
-        RelayCommand.Build(),
-        MeshCommand.Build(),
-        CertificateCommand.Build(),
-        DnsCommand.Build(),
-        SnapshotCommand.Build(),
-        SnapshotCommand.BuildConfirm(),
-        TakeoverCommand.Build(),
-        RecoverCommand.Build(),
-        RejoinCommand.Build(),
-        DemoCommand.Build(),
-        EmulateCommand.Build(),
-        HelpCommand.Build(),
-        CompletionCommand.Build(),
     };
 
     private static void Report(string message) => WriteError($"nexaloak: {message}");

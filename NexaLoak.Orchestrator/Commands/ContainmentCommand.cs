@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Features.Containment;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak containment</c>: gives each user only a few addresses, and finds the users who leak them.</summary>
+/// <summary><c>nexaloak bans containment</c>: gives each user only a few addresses, and finds the users who leak them.</summary>
 internal static class ContainmentCommand
 {
     private const int ListedSuspects = 20;
@@ -93,7 +93,7 @@ internal static class ContainmentCommand
         command.Add(LocalNode.Config);
         command.Add(LocalNode.Json);
         command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => CallAsync(node, arguments, cancellation)));
-        return command.WithExamples($"nexaloak containment {example}".TrimEnd());
+        return command.WithExamples($"nexaloak bans containment {example}".TrimEnd());
 
         async Task<string> CallAsync(OperatorClient node, ParseResult arguments, CancellationToken cancellation)
         {

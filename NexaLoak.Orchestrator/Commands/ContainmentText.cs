@@ -4,7 +4,7 @@ using static System.FormattableString;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary>What <c>nexaloak containment</c> prints.</summary>
+/// <summary>What <c>nexaloak bans containment</c> prints.</summary>
 internal static class ContainmentText
 {
     public const string Disabled =

@@ -1,10 +1,13 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Fleet.Countries;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak countries</c>: a name in the domain for the servers of each country, and by what servers are ranked.</summary>
+/// <summary><c>nexaloak dns countries</c>: a name in the domain for the servers of each country, and by what servers are ranked.</summary>
 internal static class CountriesCommand
 {
     private static readonly Argument<string> Country = new("COUNTRY")
@@ -35,7 +38,6 @@ internal static class CountriesCommand
     {
         Description = "Publish the servers that users in this country can reach, wherever the servers are.",
     };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show what would happen, and change nothing." };
 
     public static Command Build()
     {
@@ -48,24 +50,26 @@ internal static class CountriesCommand
             Most,
             Strategy,
             ForUsers,
-            DryRun,
+            OperationCalls.DryRun,
             LocalNode.Config,
             LocalNode.Json,
         };
-        set.WithExamples("nexaloak countries set nl --min 2 --max 5", "nexaloak countries set ir --for-users");
-        set.SetPost(arguments =>
-            PathOf(
-                arguments, ("name", arguments.GetValue(Name)), ("least", arguments.GetValue(Least)), ("most", arguments.GetValue(Most)),
-                ("strategy", arguments.GetValue(Strategy)), ("forUsers", arguments.GetValue(ForUsers))));
+        set.WithExamples("nexaloak dns countries set nl --min 2 --max 5", "nexaloak dns countries set ir --for-users");
+        set.Calls(
+            () => CountryOperations.Update,
+            arguments => new V1CountryQuery(
+                arguments.GetRequiredValue(Country), arguments.GetValue(Name), arguments.GetValue(Least), arguments.GetValue(Most),
+                arguments.GetValue(Strategy), arguments.GetValue(ForUsers)));
         var remove = new Command("remove", "Remove a country's DNS name. Its servers stay.")
         {
             Country,
-            DryRun,
+            OperationCalls.DryRun,
+            Confirmation.Yes,
             LocalNode.Config,
             LocalNode.Json,
         };
-        remove.WithExamples("nexaloak countries remove nl");
-        remove.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync(PathOf(arguments), cancellation)));
+        remove.WithExamples("nexaloak dns countries remove nl");
+        remove.Calls(() => CountryOperations.Delete, arguments => new DeleteCountryRequest(arguments.GetRequiredValue(Country)));
         var command = new Command(
             "countries",
             "Show or set server pools by country. The list shows each pool's users, and which server gets the next one."
@@ -76,11 +80,8 @@ internal static class CountriesCommand
             set,
             remove,
         };
-        command.WithExamples("nexaloak countries");
-        command.SetQuery("countries");
-        return command;
+        command.WithExamples("nexaloak dns countries");
+        command.Calls(() => CountryOperations.List, _ => new PageRequest());
+        return command.WithDefaultVerb("nexaloak dns countries list", "List the pools.");
     }
-
-    private static string PathOf(ParseResult arguments, params (string Name, object? Value)[] parameters) => V1Url.Of(
-        $"countries/{Uri.EscapeDataString(arguments.GetRequiredValue(Country))}", [("dryRun", arguments.GetValue(DryRun)), .. parameters]);
 }

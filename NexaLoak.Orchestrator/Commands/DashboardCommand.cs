@@ -21,7 +21,7 @@ internal static class DashboardCommand
     private static readonly Option<string?> Name = new("--name") { Description = "Who logs in, for the audit log.", HelpName = "NAME" };
     private static readonly Option<string?> Scope = new("--scope")
     {
-        Description = "As for 'tokens add'. The default is all.",
+        Description = "As for 'admin tokens add'. The default is all.",
         HelpName = "SCOPES",
     };
 
@@ -107,7 +107,7 @@ internal static class DashboardCommand
         DashboardResponse served = await node.CallAsync(DashboardOperations.Disable, new EmptyRequest(), cancellationToken);
         return node.WantsJson
             ? JsonSerializer.Serialize(served, DashboardOperations.Disable.ResponseType!)
-            : "The dashboard is no longer served over HTTPS. 'nexaloak tokens list' shows the logins, which stay valid.";
+            : "The dashboard is no longer served over HTTPS. 'nexaloak admin tokens list' shows the logins, which stay valid.";
     }
 
     private static string Invite(string url) => $"Scan this code or open the link ({Once}):\n{QrPicture.Draw(url)}\n  {url}";

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -35,13 +36,16 @@ internal static class DnsCommand
         adopt.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => arguments.GetValue(DryRun)
             ? node.GetAsync("dns/found", cancellation)
             : node.PostAsync("dns/adopt", "", cancellation)));
+        Command list = Verbs.Create("list", "List the fleet's names.")
+            .Calls(() => DnsOperations.ListNames, _ => new PageRequest(), Describe)
+            .WithExamples("nexaloak dns list");
         Command add = BuildSet("add", "Serve users under a standby name too, so that they stay connected if the primary name is blocked.");
         Command use = BuildSet("use", "Make a name the primary one, and add it if it is new. The other names keep working.");
-        var retire = new Command("retire", "Stop serving a name, and delete its records. Links and URLs with that name stop working.")
+        var retire = new Command("remove", "Stop serving a name, and delete its records. Links and URLs with that name stop working.")
         {
             Name, LeaveRecords, LocalNode.Config, LocalNode.Json,
         }.WithImpactOptions();
-        retire.WithExamples("nexaloak dns retire old.example.com --dry-run");
+        retire.WithExamples("nexaloak dns remove old.example.com --dry-run");
         retire.SetAction(RetireAsync);
         var cdn = new Command(
             "cdn",
@@ -66,9 +70,9 @@ internal static class DnsCommand
         };
         admin.WithExamples("nexaloak dns admin office.example.com");
         admin.SetAction(SetAdminAsync);
-        return new Command("dns", "Add, change or retire the fleet's names, or adopt existing DNS records.")
+        return new Command("dns", "Manage the fleet's domain names, their TLS certificate, and names for countries.")
             {
-                add, use, retire, cdn, admin, adopt,
+                list, add, use, retire, cdn, admin, adopt,
             }
             .WithExamples("nexaloak dns use vpn.example.org --dry-run", "nexaloak dns adopt --dry-run");
     }
@@ -94,6 +98,9 @@ internal static class DnsCommand
             Task<DnsNameResponse> SendAsync(bool isDryRun) => node.CallAsync(DnsOperations.SetName, request, cancellationToken, isDryRun);
         });
     }
+
+    private static string Describe(Page<DnsNameResponse> names) =>
+        TextTable.Of([["name", "state"], .. names.Items.Select(name => new[] { name.Name, name.State })]);
 
     private static string Describe(DnsNameResponse name, bool isDryRun)
     {
@@ -131,8 +138,8 @@ internal static class DnsCommand
                 async () => (await node.CallAsync(DnsOperations.Retire, request, cancellationToken, isDryRun: true)).Impact,
                 cancellationToken
             );
-            string path = V1Url.Of("dns/retire", [("leaveRecords", request.LeaveRecords ? true : null), .. ImpactOptions.ToParameters(arguments)]);
-            return await node.PostAsync(path, request.Name, cancellationToken);
+            request = request with { Force = ImpactOptions.IsForced(arguments) };
+            return await node.RenderAsync(DnsOperations.Retire, request, cancellationToken, arguments.GetValue(ImpactOptions.DryRun));
         });
     }
 

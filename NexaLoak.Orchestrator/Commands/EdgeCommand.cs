@@ -1,9 +1,11 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Edge;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak edge</c>: what passes through a front door.</summary>
+/// <summary><c>nexaloak node edge</c>: what passes through a front door.</summary>
 internal static class EdgeCommand
 {
     public static Command Build()
@@ -13,8 +15,8 @@ internal static class EdgeCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak edge");
-        command.SetQuery("edge");
+        command.WithExamples("nexaloak node edge");
+        command.Calls(() => EdgeOperations.ListBackends, _ => new PageRequest());
         return command;
     }
 }

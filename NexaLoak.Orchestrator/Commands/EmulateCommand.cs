@@ -7,7 +7,7 @@ using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak emulate</c>: stand-ins for services outside, to try things out with.</summary>
+/// <summary><c>nexaloak demo emulate</c>: stand-ins for services outside, to try things out with.</summary>
 internal static class EmulateCommand
 {
     private static readonly TimeSpan BootTime = TimeSpan.FromSeconds(2);
@@ -43,7 +43,7 @@ internal static class EmulateCommand
         Required = true,
     };
 
-    private static readonly Option<string> Network = new("--network")
+    private static readonly Option<string> Network = new("--subnet", "--network")
     {
         Description = "First two octets of the servers' addresses.",
         HelpName = "N.N",
@@ -59,14 +59,14 @@ internal static class EmulateCommand
         {
             Zone, SecondZone, Token, ApiPort, DnsPort, Json,
         };
-        cloudflare.WithExamples("nexaloak emulate cloudflare --zone example.com");
+        cloudflare.WithExamples("nexaloak demo emulate cloudflare --zone example.com");
         cloudflare.SetAction(RunAsync);
         var clouds = new Command("clouds", "Emulate the APIs of Hetzner Cloud, DigitalOcean and Vultr on 127.0.0.1, until Ctrl-C. "
             + "Your program runs their servers.") { Machine, Network, Json };
-        clouds.WithExamples("nexaloak emulate clouds --machine ./start-server");
+        clouds.WithExamples("nexaloak demo emulate clouds --machine ./start-server");
         clouds.SetAction(RentAsync);
         return new Command("emulate", "Emulate Cloudflare or cloud providers for testing.") { cloudflare, clouds }.WithExamples(
-            "nexaloak emulate cloudflare"
+            "nexaloak demo emulate cloudflare"
         );
     }
 

@@ -10,7 +10,7 @@ using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak init</c>: writes the files of a new fleet.</summary>
+/// <summary><c>nexaloak node init</c>: writes the files of a new fleet.</summary>
 internal static class InitCommand
 {
     private const int MostFounders = 9;
@@ -51,7 +51,7 @@ internal static class InitCommand
     private static readonly Option<string> Data = new("--data")
     {
         Description = "The nodes' data directory: relative to the configuration, or absolute. "
-            + $"'nexaloak install' changes it to {PackageLayout.DataDirectory}, which the Debian package needs.",
+            + $"'nexaloak node install' changes it to {PackageLayout.DataDirectory}, which the Debian package needs.",
         HelpName = "DIR",
         DefaultValueFactory = _ => "data",
     };
@@ -87,7 +87,7 @@ internal static class InitCommand
             Out, Nodes, Domain, Zone, Cluster, TokenFile, Data, RaftPort, FleetPort, ApiPort, VpnPort, VpnRun, Engine,
         };
         command.WithExamples(
-            "nexaloak init --out fleet --nodes n1=203.0.113.1 --zone example.com --domain vpn.example.com --token-file token"
+            "nexaloak node init --out fleet --nodes n1=203.0.113.1 --zone example.com --domain vpn.example.com --token-file token"
         );
         command.Validators.Add(static result =>
         {
@@ -160,14 +160,15 @@ internal static class InitCommand
             output.WriteLine(InstallCommand.Steps(Path.Combine(folder, node.Name), node.Name, node.Address));
         }
 
-        output.WriteLine($"     Without the package, run in that directory: nexaloak serve --config {FleetFolder.ConfigurationFile}");
+        output.WriteLine($"     Without the package, run in that directory: nexaloak node serve --config {FleetFolder.ConfigurationFile}");
         output.WriteLine(plan.VpnRun == "elsewhere" ? $"  4. Start your VPN service on port {plan.VpnPort} of each server." : $"""
               4. On {plan.Nodes[0].Name}, get a certificate (--agree accepts Let's Encrypt's terms), start the VPN and add a user:
-                   nexaloak certificate get --agree
+                   nexaloak dns certificate enable --agree
                    nexaloak vpn preset tls
                    nexaloak users add alice
             """);
-        output.WriteLine("  To add a server, run 'nexaloak join-token' on one of these, then 'nexaloak join TOKEN' on the new one.");
+        output.WriteLine("  To add a server, run 'nexaloak servers join-token' on one of these, then "
+            + "'nexaloak node join TOKEN' on the new one.");
     }
 
     private static List<PlannedNode>? ParseNodes(ArgumentResult result)
@@ -202,7 +203,7 @@ internal static class InitCommand
         if (nodes.Count > MostFounders)
         {
             result.AddError($"{nodes.Count} servers are too many for --nodes. "
-                + $"List at most {MostFounders}, preferably 3 or 5, and add the others with 'nexaloak join'.");
+                + $"List at most {MostFounders}, preferably 3 or 5, and add the others with 'nexaloak node join'.");
             return null;
         }
 

@@ -11,7 +11,7 @@ using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak install</c>: puts a node's files where the Debian package expects them, and starts the node.</summary>
+/// <summary><c>nexaloak node install</c>: puts a node's files where the Debian package expects them, and starts the node.</summary>
 internal static class InstallCommand
 {
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromMinutes(1);
@@ -19,7 +19,7 @@ internal static class InstallCommand
 
     private static readonly Argument<string> Source = new("DIR")
     {
-        Description = "This server's directory, as 'nexaloak init' or 'nexaloak snapshot restore' wrote it. "
+        Description = "This server's directory, as 'nexaloak node init' or 'nexaloak backup restore' wrote it. "
             + $"Its files are copied to {PackageLayout.ConfigurationDirectory}, and its data to {PackageLayout.DataDirectory}.",
     };
 
@@ -27,12 +27,12 @@ internal static class InstallCommand
     {
         var command = new Command(
             "install",
-            "Install and start a node from 'init' or 'snapshot restore'. Run it on a server that has the Debian package."
+            "Install and start a node from 'node init' or 'backup restore'. Run it on a server that has the Debian package."
         )
         {
             Source,
         };
-        command.WithExamples("nexaloak install n1");
+        command.WithExamples("nexaloak node install n1");
         command.SetAction(RunAsync);
         return command;
     }
@@ -43,7 +43,7 @@ internal static class InstallCommand
         bool isPlain = directory.All(letter => char.IsLetterOrDigit(letter) || letter is '/' or '.' or '-' or '_');
         string quoted = isPlain ? directory : $"'{directory.Replace("'", @"'\''", StringComparison.Ordinal)}'";
         string rename = Path.GetFileName(directory) == name ? "" : name;
-        return $"       scp -r {quoted} root@{address}:{rename}\n       ssh root@{address} 'nexaloak install {name} && rm -r {name}'";
+        return $"       scp -r {quoted} root@{address}:{rename}\n       ssh root@{address} 'nexaloak node install {name} && rm -r {name}'";
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
@@ -63,7 +63,8 @@ internal static class InstallCommand
 
         using var launcher = new ChildLauncher();
         NodeUnit unit = await NodeUnit.FindAsync(launcher, cancellationToken) ?? throw new OperatorException(
-            $"This machine has no systemd with {NodeUnit.Name}. Install the Debian package, or run 'nexaloak serve --config {node.File}'.");
+            $"This machine has no systemd with {NodeUnit.Name}. Install the Debian package, or run "
+                + $"'nexaloak node serve --config {node.File}'.");
         var files = new ServerFiles(PackageLayout.ConfigurationDirectory, launcher, unit);
         await files.RequireUnusedAsync(PackageLayout.DataDirectory, cancellationToken);
         NodeDirectory.Copy(node.File, node.DataDirectory, PackageLayout.ConfigurationDirectory, PackageLayout.DataDirectory);

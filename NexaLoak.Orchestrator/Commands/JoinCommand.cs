@@ -8,12 +8,12 @@ using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak join</c>: takes this machine into a fleet.</summary>
+/// <summary><c>nexaloak node join</c>: takes this machine into a fleet.</summary>
 internal static class JoinCommand
 {
     private static readonly Argument<string> Token = new("TOKEN")
     {
-        Description = "The output of 'nexaloak join-token' on a voter; - for standard input.",
+        Description = "The output of 'nexaloak servers join-token' on a voter; - for standard input.",
     };
 
     private static readonly Option<string> Out = new("--out")
@@ -72,11 +72,11 @@ internal static class JoinCommand
             result,
             typed => IPAddress.TryParse(typed, out IPAddress? address) && FleetRules.IsIpv6(address.ToString()),
             "is not an IPv6 address, such as 2001:db8::7."));
-        var command = new Command("join", "Add this server to a fleet, with a token from 'join-token'.")
+        var command = new Command("join", "Add this server to a fleet, with a token from 'servers join-token'.")
         {
             Token, Name, Address, Ipv6, VpnPort, Country, Provider, BehindNat, Out, Data, NoStart,
         };
-        command.WithExamples("nexaloak join TOKEN --country nl", "nexaloak join - --behind-nat < token.txt");
+        command.WithExamples("nexaloak node join TOKEN --country nl", "nexaloak node join - --behind-nat < token.txt");
         command.SetAction(RunAsync);
         return command;
     }
@@ -87,7 +87,7 @@ internal static class JoinCommand
         if (!JoinToken.TryParse(text == "-" ? await Console.In.ReadToEndAsync(cancellationToken) : text, out JoinToken? token))
         {
             throw new OperatorException(
-                "The token is damaged. Copy all of it, starting with nexaloak1-, or create a new one with 'nexaloak join-token'."
+                "The token is damaged. Copy all of it, starting with nexaloak1-, or create a new one with 'nexaloak servers join-token'."
             );
         }
 
@@ -113,14 +113,14 @@ internal static class JoinCommand
         await output.WriteLineAsync($"This server has joined the fleet as {server.Name}, at {server.Address}.");
         if (unit is null || arguments.GetValue(NoStart))
         {
-            string serve = $"nexaloak serve --config {Path.Combine(folder, FleetFolder.ConfigurationFile)}";
+            string serve = $"nexaloak node serve --config {Path.Combine(folder, FleetFolder.ConfigurationFile)}";
             await output.WriteLineAsync($"Start it with: {(unit is null ? serve : "systemctl start nexaloak")}");
             return 0;
         }
 
         await unit.StartAsync(cancellationToken);
         await output.WriteLineAsync(arguments.GetValue(BehindNat)
-            ? "It is running. Users reach it through the relays set with 'nexaloak relay serve'."
+            ? "It is running. Users reach it through the relays set with 'nexaloak servers relays enable'."
             : "It is running. Its address is published in DNS once its VPN service responds; see 'nexaloak status'.");
         return 0;
     }

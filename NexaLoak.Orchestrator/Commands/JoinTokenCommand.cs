@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak join-token</c>: lets one more server join.</summary>
+/// <summary><c>nexaloak servers join-token</c>: lets one more server join.</summary>
 internal static class JoinTokenCommand
 {
     private const int MostMinutes = 60;
@@ -30,7 +30,7 @@ internal static class JoinTokenCommand
 
     private static readonly Option<bool> Entry = new("--entry")
     {
-        Description = "Join the server as an entry server, which never receives a secret. See 'nexaloak entry'.",
+        Description = "Join the server as an entry server, which never receives a secret. See 'nexaloak servers entry'.",
     };
 
     public static Command Build()
@@ -38,21 +38,22 @@ internal static class JoinTokenCommand
         Address.Validators.Add(static result => CheckedOption.Require(result, FleetRules.IsAddress, "is not an IPv4 address, such as 203.0.113.7."));
         Minutes.Validators.Add(static result => CheckedOption.Require(
             result, typed => int.TryParse(typed, out int minutes) && minutes is >= 1 and <= MostMinutes, $"is not a number from 1 to {MostMinutes}."));
-        var command = new Command("join-token", "Create a single-use token to add a server with 'join'.")
+        var command = new Command("join-token", "Create a single-use token to add a server with 'node join'.")
         {
             Name, Address, Minutes, Entry, LocalNode.Config, LocalNode.Json,
         };
-        command.WithExamples("nexaloak join-token --name n4", "nexaloak join-token --name tehran --entry");
+        command.WithExamples("nexaloak servers join-token --name n4", "nexaloak servers join-token --name tehran --entry");
         command.SetAction(RunAsync);
         return command;
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
+        var request = new JoinTokenRequest(arguments.GetValue(Name), arguments.GetValue(Address), arguments.GetValue(Minutes));
         if (arguments.GetValue(Entry))
         {
             // An earlier version's v1 route would ignore the field, and the server would receive the secrets.
-            var request = new JoinTokenRequest(arguments.GetValue(Name), arguments.GetValue(Address), arguments.GetValue(Minutes), true);
+            request = request with { Entry = true };
             return await LocalNode.AskAsync(arguments, async node =>
             {
                 JoinTokenResponse created = await node.CallAsync(JoinOperations.CreateToken, request, cancellationToken);
@@ -60,9 +61,6 @@ internal static class JoinTokenCommand
             });
         }
 
-        string query = string.Create(
-            CultureInfo.InvariantCulture,
-            $"join-token?minutes={arguments.GetValue(Minutes)}&name={arguments.GetValue(Name)}&address={arguments.GetValue(Address)}");
-        return await LocalNode.AskAsync(arguments, node => node.PostAsync(query, "", cancellationToken));
+        return await OperationCalls.PrintAsync(JoinOperations.CreateToken, request, arguments, cancellationToken);
     }
 }

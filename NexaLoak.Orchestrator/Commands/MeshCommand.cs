@@ -1,5 +1,7 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Mesh;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -8,7 +10,7 @@ internal static class MeshCommand
 {
     private static readonly Argument<string> From = new("FROM") { Description = "The source server." };
     private static readonly Argument<string> To = new("TO") { Description = "The destination server." };
-    private static readonly Argument<string> Server = new("SERVER") { Description = "The server's name." };
+    private static readonly Argument<string> Server = NameArguments.Server;
     private static readonly Argument<string> Cost = new("MS") { Description = "Milliseconds; -1 restores the server's own setting." };
     private static readonly Argument<string> Latency = new("MS") { Description = "Milliseconds; 'auto' restores the measured latency." };
     private static readonly Argument<string[]> Settings = new("NAME=VALUE")
@@ -23,8 +25,10 @@ internal static class MeshCommand
         var command = new Command("mesh", "Show or configure the WireGuard mesh between servers. The list shows latencies and routes.")
         {
             LocalNode.Config, LocalNode.Json,
-            Ask("on", "Enable the mesh: a private network between all servers.", [], _ => "mesh/on").WithExamples("nexaloak mesh on"),
-            Ask("off", "Disable the mesh.", [], _ => "mesh/off").WithExamples("nexaloak mesh off"),
+            Verbs.Create("enable", "Enable the mesh: a private network between all servers.")
+                .Calls(() => MeshOperations.Enable, _ => new EmptyRequest()).WithExamples("nexaloak mesh enable"),
+            Verbs.Create("disable", "Disable the mesh.")
+                .Calls(() => MeshOperations.Disable, _ => new EmptyRequest()).WithExamples("nexaloak mesh disable"),
             Ask("set", "Set how the mesh measures links and chooses routes.", [Settings], arguments =>
                     "mesh/settings?"
                     + string.Join('&', arguments.GetRequiredValue(Settings).Select(setting => $"set={Uri.EscapeDataString(setting)}"))
@@ -73,7 +77,7 @@ internal static class MeshCommand
         };
         command.WithExamples("nexaloak mesh");
         command.SetQuery("mesh");
-        return command;
+        return command.WithDefaultVerb("nexaloak mesh show", "Show the latencies and routes.");
     }
 
     private static Command Ask(string name, string description, Argument[] arguments, Func<ParseResult, string> path, bool isQuestion = false)

@@ -10,7 +10,7 @@ internal static class MeshGuestsCommand
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "The peer's name." };
     private static readonly Argument<string> Server = new("SERVER") { Description = "The new gateway server." };
-    private static readonly Option<string?> Key = new("--key")
+    private static readonly Option<string?> Key = new("--public-key", "--key")
     {
         Description = "The peer's public key. By default a key pair is generated, and the private key appears only in the output.",
         HelpName = "KEY",
@@ -55,7 +55,7 @@ internal static class MeshGuestsCommand
         };
         command.WithExamples("nexaloak mesh guests");
         command.SetQuery("mesh/guests");
-        return command;
+        return command.WithDefaultVerb("nexaloak mesh guests list", "List the external peers.");
     }
 
     /// <summary>Lets one in whose private key is made here. It stays on this machine.</summary>

@@ -8,7 +8,7 @@ using Command = System.CommandLine.Command;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak probe</c>: tries the fleet's servers from inside a country.</summary>
+/// <summary><c>nexaloak bans probes run</c>: tries the fleet's servers from inside a country.</summary>
 internal static class ProbeCommand
 {
     private const int LongestMinutes = 1_440;
@@ -16,7 +16,7 @@ internal static class ProbeCommand
 
     private static readonly Argument<string> Token = new("TOKEN")
     {
-        Description = "The output of 'nexaloak ban probe NAME' on a voter; - for standard input.",
+        Description = "The output of 'nexaloak bans probes add NAME' on a voter; - for standard input.",
     };
 
     private static readonly Option<int> Every = new("--every")
@@ -35,13 +35,13 @@ internal static class ProbeCommand
         Every.Validators.Add(static result => CheckedOption.Require(
             result, typed => int.TryParse(typed, NumberStyles.None, CultureInfo.InvariantCulture, out int minutes) && minutes is >= 1 and <= LongestMinutes,
             $"is not a number from 1 to {LongestMinutes}."));
-        var command = new Command("probe", "Test the servers from this network, and report blocking. It opens no port and stores nothing.")
+        var command = new Command("run", "Test the servers from this network, and report blocking. It opens no port and stores nothing.")
         {
             Token,
             Every,
             Once,
         };
-        command.WithExamples("nexaloak probe - --once < token.txt");
+        command.WithExamples("nexaloak bans probes run - --once < token.txt");
         command.SetAction(RunAsync);
         return command;
     }
@@ -52,7 +52,7 @@ internal static class ProbeCommand
         if (!ProbeToken.TryParse(text == "-" ? await Console.In.ReadToEndAsync(cancellationToken) : text, out ProbeToken? token))
         {
             throw new OperatorException(
-                "The token is damaged. Copy all of it, starting with nexaloak-probe1-, or create a new one with 'nexaloak ban "
+                "The token is damaged. Copy all of it, starting with nexaloak-probe1-, or create a new one with 'nexaloak bans "
                     + "probe NAME'."
             );
         }

@@ -6,7 +6,7 @@ using Raft.Core.Node.Recovery;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak recover</c>: makes one survivor of a cluster that lost its quorum go on alone.</summary>
+/// <summary><c>nexaloak node recover</c>: makes one survivor of a cluster that lost its quorum go on alone.</summary>
 internal static class RecoverCommand
 {
     private const string Consent = "--yes-i-lost-the-quorum";
@@ -33,7 +33,7 @@ internal static class RecoverCommand
         {
             Config, Confirmed,
         };
-        command.WithExamples("nexaloak recover --config /etc/nexaloak/nexaloak.json");
+        command.WithExamples("nexaloak node recover --config /etc/nexaloak/nexaloak.json");
         command.SetAction(RunAsync);
         return command;
     }
@@ -49,7 +49,7 @@ internal static class RecoverCommand
         // The files that root has just written into the log's directory are not the service user's.
         string start = node.File == PackageLayout.ConfigurationFile
             ? $"chown -R --reference={node.DataDirectory} {node.DataDirectory} && systemctl start nexaloak"
-            : $"nexaloak serve --config {node.File}";
+            : $"nexaloak node serve --config {node.File}";
         await output.WriteLineAsync(confirmed
             ? $"Done: {node.Self.Name} is now the only member. Start it with '{start}'."
             : $"Nothing was changed. To recover, run the command again with {Consent}.");
@@ -73,7 +73,7 @@ internal static class RecoverCommand
 
         THE OTHER NODES must not start again, with or without their old data: they would form a second cluster.
         Keep nexaloak stopped there, also on servers that come back later, and delete their configuration and data.
-        To rebuild the fleet, run 'nexaloak remove NAME --seized' for each lost server, then 'nexaloak join-token'.
+        To rebuild the fleet, run 'nexaloak servers remove NAME --seized' for each lost server, then 'nexaloak servers join-token'.
 
         """;
 

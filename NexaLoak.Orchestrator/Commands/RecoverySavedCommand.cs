@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak snapshot recovery-saved</c>: ends the status's reminder of the recovery file.</summary>
+/// <summary><c>nexaloak backup recovery-saved</c>: ends the status's reminder of the recovery file.</summary>
 internal static class RecoverySavedCommand
 {
     public static Command Build()
@@ -20,6 +20,6 @@ internal static class RecoverySavedCommand
                     await node.CallAsync(SecretOperations.Set, new SecretRequest(SecretNames.RecoverySaved, "yes"), cancellation);
                     return "Recorded that you have a copy of the recovery file. Replace it whenever you change the backup key.";
                 }));
-        return command.WithExamples("nexaloak snapshot recovery-saved");
+        return command.WithExamples("nexaloak backup recovery-saved");
     }
 }

@@ -7,7 +7,7 @@ using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak rejoin</c>: brings back the exit nodes that did not follow a recovery or a restore.</summary>
+/// <summary><c>nexaloak servers rejoin</c>: brings back the exit nodes that did not follow a recovery or a restore.</summary>
 internal static class RejoinCommand
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
@@ -22,7 +22,7 @@ internal static class RejoinCommand
     {
         var command = new Command("rejoin", "Reconnect silent exit nodes to a voter over SSH. Run it on your own machine.") { Voter };
         command.SetAction(RunAsync);
-        return command.WithExamples("nexaloak rejoin n3", "nexaloak rejoin root@203.0.113.9");
+        return command.WithExamples("nexaloak servers rejoin n3", "nexaloak servers rejoin root@203.0.113.9");
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellation)
@@ -74,7 +74,7 @@ internal static class RejoinCommand
         if (left.Length > 0)
         {
             throw new OperatorException(
-                $"The fleet still has no contact with {Words.List(left)}. After a restore, run 'nexaloak confirm'. "
+                $"The fleet still has no contact with {Words.List(left)}. After a restore, run 'nexaloak servers confirm'. "
                     + "Otherwise remove each one, and join it as a new server."
             );
         }

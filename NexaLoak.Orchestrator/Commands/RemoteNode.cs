@@ -16,7 +16,7 @@ internal static class RemoteNode
         string? api = Environment.GetEnvironmentVariable(ApiVariable);
         return string.IsNullOrWhiteSpace(api) ? null
             : Token is not { } token ? throw new OperatorException(
-                $"{ApiVariable} is set, but {TokenVariable} is not. Create a token on a voter with 'nexaloak tokens add NAME'.")
+                $"{ApiVariable} is set, but {TokenVariable} is not. Create a token on a voter with 'nexaloak admin tokens add NAME'.")
             : Uri.TryCreate(api.Trim(), UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" ? (address, token)
             : throw new OperatorException($"{ApiVariable} is '{api}', which is not a URL. Use one such as https://n1.example.com:7480.");
     }

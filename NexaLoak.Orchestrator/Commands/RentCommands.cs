@@ -3,10 +3,11 @@ using System.Globalization;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Provisioning;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak provision</c>, <c>replace</c> and <c>scale</c>: new servers by one command each.</summary>
+/// <summary><c>nexaloak servers provision</c>, <c>replace</c> and <c>scale</c>: new servers by one command each.</summary>
 internal static class RentCommands
 {
     private const int MostServers = 1_000;
@@ -14,7 +15,7 @@ internal static class RentCommands
     private const string Ordered = "The server is ordered. 'nexaloak status' shows the progress.";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private static readonly Argument<string> Name = new("NAME") { Description = "The server's name, as in 'nexaloak status'." };
+    private static readonly Argument<string> Name = NameArguments.Server;
     private static readonly Argument<int> Servers = new("N") { Description = "The target number of servers." };
     private static readonly Option<string?> Cloud = new("--cloud")
     {
@@ -25,10 +26,6 @@ internal static class RentCommands
     {
         Description = "The provider's name for the region.",
         HelpName = "NAME",
-    };
-    private static readonly Option<bool> DryRun = new("--dry-run")
-    {
-        Description = "Show what would happen and what it would cost, and change nothing.",
     };
     private static readonly Option<int?> Wait = CheckedOption.Wait(
         "Seconds that surplus servers stay after their removal from DNS. The default is 600."
@@ -42,12 +39,13 @@ internal static class RentCommands
         {
             Cloud,
             Region,
-            DryRun,
+            OperationCalls.DryRun,
+            Confirmation.Yes,
             NoWait,
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak provision --dry-run", "nexaloak provision --cloud hetzner --region fsn1");
+        command.WithExamples("nexaloak servers provision --dry-run", "nexaloak servers provision --cloud hetzner --region fsn1");
         command.SetAction((arguments, cancellation) => OrderAsync(arguments, replaces: null, cancellation));
         return command;
     }
@@ -63,12 +61,13 @@ internal static class RentCommands
             Name,
             Cloud,
             Region,
-            DryRun,
+            OperationCalls.DryRun,
+            Confirmation.Yes,
             NoWait,
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak replace n4");
+        command.WithExamples("nexaloak servers replace n4");
         command.SetAction((arguments, cancellation) => OrderAsync(arguments, arguments.GetRequiredValue(Name), cancellation));
         return command;
     }
@@ -86,26 +85,24 @@ internal static class RentCommands
         var command = new Command("scale", "Provision or delete cloud servers to reach a number. The least used ones are deleted first.")
         {
             Servers,
-            DryRun,
+            OperationCalls.DryRun,
+            Confirmation.Yes,
             Wait,
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak scale 8 --dry-run");
-        command.SetPost(arguments =>
-            V1Url.Of(
-                $"scale/{arguments.GetValue(Servers)}", ("dryRun", arguments.GetValue(DryRun)), ("waitSeconds", arguments.GetValue(Wait))));
-        return command;
+        command.WithExamples("nexaloak servers scale 8 --dry-run");
+        return command.Calls(
+            () => ProvisioningOperations.Scale, arguments => new ScaleRequest(arguments.GetValue(Servers), arguments.GetValue(Wait)));
     }
 
     private static async Task<int> OrderAsync(ParseResult arguments, string? replaces, CancellationToken cancellationToken)
     {
         using OperatorClient node = LocalNode.Connect(arguments);
-        bool isDryRun = arguments.GetValue(DryRun);
-        string query = V1Url.Of(
-            "machines", ("dryRun", isDryRun), ("replaces", replaces),
-            ("cloud", arguments.GetValue(Cloud)), ("region", arguments.GetValue(Region)));
-        string answer = await node.PostAsync(query, "", cancellationToken);
+        bool isDryRun = arguments.GetValue(OperationCalls.DryRun);
+        var request = new CreateOrderRequest(replaces, arguments.GetValue(Cloud), arguments.GetValue(Region));
+        await node.ConfirmAsync(ProvisioningOperations.CreateOrder, request, arguments, cancellationToken);
+        string answer = await node.RenderAsync(ProvisioningOperations.CreateOrder, request, cancellationToken, isDryRun);
         TextWriter output = arguments.InvocationConfiguration.Output;
         if (isDryRun || node.WantsJson)
         {

@@ -35,7 +35,7 @@ internal static class SeizureSigner
         catch (Exception error) when (error is OperatorException or CertificateException)
         {
             await arguments.InvocationConfiguration.Error.WriteLineAsync(
-                $"nexaloak: the removal is not signed, so exit nodes may need 'nexaloak rejoin'. {error.Message}"
+                $"nexaloak: the removal is not signed, so exit nodes may need 'nexaloak servers rejoin'. {error.Message}"
             );
             return null;
         }

@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak serve</c>: runs one node.</summary>
+/// <summary><c>nexaloak node serve</c>: runs one node.</summary>
 internal static class ServeCommand
 {
     private static readonly Option<string> Config = new("--config")
@@ -28,7 +28,7 @@ internal static class ServeCommand
     public static Command Build()
     {
         var command = new Command("serve", "Run a node in the foreground, until SIGTERM or Ctrl-C.") { Config, Logs, Level };
-        command.WithExamples("nexaloak serve --config nexaloak.json");
+        command.WithExamples("nexaloak node serve --config nexaloak.json");
         command.SetAction(RunAsync);
         return command;
     }

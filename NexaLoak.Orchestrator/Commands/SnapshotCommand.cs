@@ -4,6 +4,8 @@ using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -19,7 +21,7 @@ using Command = System.CommandLine.Command;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak snapshot</c> and <c>nexaloak confirm</c>: backups of the fleet, and what to do with one when all voters are lost.</summary>
+/// <summary><c>nexaloak backup</c> and <c>nexaloak servers confirm</c>: backups of the fleet, and what to do with one when all voters are lost.</summary>
 internal static class SnapshotCommand
 {
     private const string DefaultKey = "backup.key";
@@ -31,12 +33,12 @@ internal static class SnapshotCommand
     };
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "The recovery file, or a key from 'nexaloak snapshot key'. By default backup.key, or the fleet's recovery file.",
+        Description = "The recovery file, or a key from 'nexaloak backup key'. By default backup.key, or the fleet's recovery file.",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> PublicKey = new("--key")
+    private static readonly Option<string?> PublicKey = new("--public-key", "--key")
     {
-        Description = "The public key that 'nexaloak snapshot key' printed. By default the fleet keeps its key.",
+        Description = "The public key that 'nexaloak backup key' printed. By default the fleet keeps its key.",
         HelpName = "KEY",
     };
     private static readonly Option<int> EveryHours = new("--every-hours")
@@ -68,7 +70,7 @@ internal static class SnapshotCommand
         HelpName = "NAME=IP",
         Required = true,
     };
-    private static readonly Argument<string?> Name = new("NAME")
+    private static readonly Argument<string?> Name = new("SERVER")
     {
         Description = "The server's name. The default is all restored servers.",
         Arity = ArgumentArity.ZeroOrOne,
@@ -83,7 +85,7 @@ internal static class SnapshotCommand
     public static Command Build()
     {
         var key = new Command("key", "Create the backup key, and print its public key. Run it on your own machine.") { KeyFile };
-        key.WithExamples("nexaloak snapshot key backup.key");
+        key.WithExamples("nexaloak backup key backup.key");
         key.SetAction(async (arguments, _) =>
         {
             string file = Path.GetFullPath(arguments.GetRequiredValue(KeyFile));
@@ -108,31 +110,31 @@ internal static class SnapshotCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        schedule.WithExamples("nexaloak snapshot schedule --key PUBLIC_KEY --every-hours 6");
+        schedule.WithExamples("nexaloak backup schedule --public-key PUBLIC_KEY --every-hours 6");
         schedule.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("snapshot/schedule", Describe(arguments), cancellation)));
         var save = new Command("save", "Save a backup of the current state. It overwrites an existing file only if that is a backup.")
         {
             Backup,
             LocalNode.Config,
         };
-        save.WithExamples("nexaloak snapshot save fleet.backup");
+        save.WithExamples("nexaloak backup save fleet.backup");
         save.SetAction(SaveAsync);
         var inspect = new Command("inspect", "Show what a backup contains.") { Backup, Key, LocalNode.Json };
-        inspect.WithExamples("nexaloak snapshot inspect fleet.backup --key backup.key");
+        inspect.WithExamples("nexaloak backup inspect fleet.backup --key backup.key");
         inspect.SetAction(InspectAsync);
         var restore = new Command(
             "restore", "Restore a backup into the files of a new server, for a manual setup. See also 'nexaloak up --restore'.")
         {
             Backup, Key, AuthorityOption.Option, Node, Out, TokenFile,
         };
-        restore.WithExamples("nexaloak snapshot restore fleet.backup --key backup.key --authority fleet --node n9=203.0.113.9 --out n9");
+        restore.WithExamples("nexaloak backup restore fleet.backup --key backup.key --authority fleet --node n9=203.0.113.9 --out n9");
         restore.SetAction(RestoreAsync);
-        return new Command("snapshot", "Back up the fleet, or restore a backup.")
+        return new Command("backup", "Back up the fleet, or restore a backup.")
         {
             key, schedule, save, inspect, restore, RecoverySavedCommand.Build(),
         }.WithExamples(
-            "nexaloak snapshot key backup.key",
-            "nexaloak snapshot save fleet.backup"
+            "nexaloak backup key backup.key",
+            "nexaloak backup save fleet.backup"
         );
     }
 
@@ -144,8 +146,8 @@ internal static class SnapshotCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak confirm", "nexaloak confirm n4");
-        command.SetPost(arguments => $"confirm?name={Uri.EscapeDataString(arguments.GetValue(Name) ?? "")}");
+        command.WithExamples("nexaloak servers confirm", "nexaloak servers confirm n4");
+        command.Calls(() => BackupOperations.ConfirmServers, arguments => new ServerConfirmationRequest(arguments.GetValue(Name)));
         return command;
     }
 
@@ -241,7 +243,7 @@ internal static class SnapshotCommand
 
         steps.Add("With the Debian package on the server, install the directory:\n"
             + $"{InstallCommand.Steps(folder, name, IPAddress.Parse(address))}\n"
-            + $"     Without the package, run in that directory: nexaloak serve --config {FleetFolder.ConfigurationFile}");
+            + $"     Without the package, run in that directory: nexaloak node serve --config {FleetFolder.ConfigurationFile}");
         steps.Add(fleet.Engine.Distributes(fleet.Engine.Name)
             ? $"Nobody is served until {name} has the engine, which the backup lacks. {EngineText.HowToInstall(fleet.Engine.Name)}"
             : $"Install the VPN engine on {name}, if it has none.");

@@ -9,10 +9,10 @@ using NexaLoak.Orchestrator.Fleet.Bans;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak address spare</c>: the addresses that replace blocked ones.</summary>
+/// <summary><c>nexaloak servers address spare</c>: the addresses that replace blocked ones.</summary>
 internal static class SpareAddressCommand
 {
-    private static readonly Argument<string> Name = new("NAME") { Description = "The server's name, as in 'nexaloak status'." };
+    private static readonly Argument<string> Name = NameArguments.Server;
     private static readonly Argument<string> Address = new("ADDRESS") { Description = "A further IPv4 address of that server." };
     private static readonly PageRequest All = new(SpareAddress.MaxPerFleet);
     private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(30);
@@ -24,10 +24,10 @@ internal static class SpareAddressCommand
         list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => ListAsync(node, cancellation)));
         return new Command("spare", "Set spare addresses, which stay unpublished until one replaces a blocked address.")
         {
-            list.WithExamples("nexaloak address spare list"),
+            list.WithExamples("nexaloak servers address spare list"),
             Build("add", "Add a spare address, and test it. The server's network must already be configured for it.", AddAsync),
             Build("remove", "Remove a spare address.", RemoveAsync),
-        }.WithExamples("nexaloak address spare add n1 198.51.100.7");
+        }.WithExamples("nexaloak servers address spare add n1 198.51.100.7");
     }
 
     private static Command Build(
@@ -44,7 +44,7 @@ internal static class SpareAddressCommand
                 return LocalNode.AskAsync(arguments, node => run(node, request, cancellation));
             }
         );
-        return command.WithExamples($"nexaloak address spare {verb} n1 198.51.100.7");
+        return command.WithExamples($"nexaloak servers address spare {verb} n1 198.51.100.7");
     }
 
     private static async Task<string> ListAsync(OperatorClient node, CancellationToken cancellation)
@@ -55,7 +55,7 @@ internal static class SpareAddressCommand
             .Items.OrderBy(spare => spare.Server, StringComparer.Ordinal)
             .Select(spare => $"{spare.Server.PadRight(width)}  {spare.Address, -15}  {spare.State.Replace('_', ' ')}");
         return node.WantsJson ? JsonSerializer.Serialize(page, SpareAddressOperations.List.ResponseType!)
-            : page.Total == 0 ? "There are no spare addresses. Add one with 'nexaloak address spare add NAME ADDRESS'."
+            : page.Total == 0 ? "There are no spare addresses. Add one with 'nexaloak servers address spare add NAME ADDRESS'."
             : string.Join('\n', lines);
     }
 
@@ -88,6 +88,7 @@ internal static class SpareAddressCommand
             "in_use" => $"{spare.Server} has moved to {spare.Address}.",
             "unreachable" => $"Warning: {spare.Address} is saved, but does not reach {spare.Server}. Add it to that server's network "
                 + "configuration, and open the same ports as for its current address. The fleet keeps testing it.",
-            _ => $"{spare.Address} is saved, but not tested yet. 'nexaloak address spare list' shows the result once {spare.Server} is up.",
+            _ => $"{spare.Address} is saved, but not tested yet. "
+                + $"'nexaloak servers address spare list' shows the result once {spare.Server} is up.",
         };
 }

@@ -1,9 +1,11 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Monitoring.Speed;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak speed</c>: how fast users are at a server.</summary>
+/// <summary><c>nexaloak servers speed-test</c>: how fast users are at a server.</summary>
 internal static class SpeedCommand
 {
     private static readonly Argument<string?> Server = new("SERVER")
@@ -19,17 +21,17 @@ internal static class SpeedCommand
 
     public static Command Build()
     {
-        var command = new Command("speed", "Run a speed test through a server. This node connects to it as a VPN user for a few seconds.")
+        var command = new Command("speed-test", "Test the speed through a server. This node connects as a VPN user for a few seconds.")
         {
             Server,
             Url,
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak speed n4");
+        command.WithExamples("nexaloak servers speed-test n4");
         command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => arguments.GetValue(Server) is { } server
-            ? node.PostAsync(V1Url.Of($"servers/{Uri.EscapeDataString(server)}/speed", ("url", arguments.GetValue(Url))), "", cancellation)
-            : node.GetAsync("speed", cancellation)));
+            ? node.RenderAsync(SpeedOperations.Run, new SpeedTestRequest(server, arguments.GetValue(Url)), cancellation)
+            : node.RenderAsync(SpeedOperations.List, new PageRequest(), cancellation)));
         return command;
     }
 }

@@ -167,7 +167,7 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
         if (status.HasObservers is false)
         {
             yield return "no observer: blocks cannot be seen, except for some that users' traffic reveals. "
-                + "Add one with 'nexaloak ban probe' or 'nexaloak ban observers'.";
+                + "Add one with 'nexaloak bans probes add' or 'nexaloak bans observers'.";
         }
 
         if (status.Mesh is { } mesh)

@@ -7,7 +7,7 @@ using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak takeover</c>: makes the standby of a fleet of two its voter.</summary>
+/// <summary><c>nexaloak node takeover</c>: makes the standby of a fleet of two its voter.</summary>
 internal static class TakeoverCommand
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(2);
@@ -20,7 +20,7 @@ internal static class TakeoverCommand
             LocalNode.Config,
         };
         command.SetAction(RunAsync);
-        return command.WithExamples("nexaloak takeover");
+        return command.WithExamples("nexaloak node takeover");
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellation)
@@ -45,7 +45,7 @@ internal static class TakeoverCommand
             $"""
             {voter} has taken over, and is now the voter.
             {warning}
-            If {former} returns, it becomes the standby by itself. If it is gone for good, run 'nexaloak remove {former}'.
+            If {former} returns, it becomes the standby by itself. If it is gone for good, run 'nexaloak servers remove {former}'.
             """
         );
         return 0;

@@ -1,10 +1,13 @@
 using System.CommandLine;
 using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Access;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak tokens</c> and <c>nexaloak audit</c>: who may use the API, and who changed what.</summary>
+/// <summary><c>nexaloak admin tokens</c> and <c>nexaloak admin audit</c>: who may use the API, and who changed what.</summary>
 internal static class TokensCommand
 {
     private static readonly Argument<string> Name = new("NAME")
@@ -24,7 +27,7 @@ internal static class TokensCommand
         Description = "Lifetime in days. By default the token does not expire.",
         HelpName = "N",
     };
-    private static readonly Option<int?> PerSecond = new("--per-second")
+    private static readonly Option<uint?> PerSecond = new("--per-second")
     {
         Description = "Rate limit in requests per second. The default is 50.",
         HelpName = "N",
@@ -42,30 +45,28 @@ internal static class TokensCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        add.WithExamples("nexaloak tokens add billing --scope users --days 90");
-        add.SetPost(arguments =>
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"{Path(arguments)}?scopes={Uri.EscapeDataString(arguments.GetValue(Scope)!)}{(arguments.GetValue(Days) is { } days ? $"&days={days}" : "")}{(arguments.GetValue(PerSecond) is { } limit ? $"&perSecond={limit}" : "")}"));
+        add.WithExamples("nexaloak admin tokens add billing --scope users --days 90");
+        add.Calls(
+            () => AccessOperations.CreateToken,
+            arguments => new V1TokenQuery(
+                arguments.GetRequiredValue(Name), arguments.GetValue(Scope), arguments.GetValue(Days), arguments.GetValue(PerSecond)));
         var list = new Command("list", "List the API tokens and their scopes.") { LocalNode.Config, LocalNode.Json };
-        list.WithExamples("nexaloak tokens list");
-        list.SetQuery("tokens");
+        list.WithExamples("nexaloak admin tokens list");
+        list.Calls(() => AccessOperations.ListTokens, _ => new PageRequest());
         var remove = new Command("remove", "Revoke an API token.") { Name, LocalNode.Config, LocalNode.Json };
-        remove.WithExamples("nexaloak tokens remove billing");
-        remove.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync(Path(arguments), cancellation)));
+        remove.WithExamples("nexaloak admin tokens remove billing");
+        remove.Calls(() => AccessOperations.DeleteToken, arguments => new NameRequest(arguments.GetRequiredValue(Name)));
         return new Command("tokens", "Create, list or revoke API tokens.") { add, list, remove }.WithExamples(
-            "nexaloak tokens add billing --scope users",
-            "nexaloak tokens list"
+            "nexaloak admin tokens add billing --scope users",
+            "nexaloak admin tokens list"
         );
     }
 
     public static Command BuildAudit()
     {
         var command = new Command("audit", "Show the audit log: who changed what, and when.") { LocalNode.Config, LocalNode.Json };
-        command.WithExamples("nexaloak audit");
-        command.SetQuery("audit");
+        command.WithExamples("nexaloak admin audit");
+        command.Calls(() => AccessOperations.ListAuditEntries, _ => new ListAuditEntriesRequest());
         return command;
     }
-
-    private static string Path(ParseResult arguments) => $"tokens/{Uri.EscapeDataString(arguments.GetRequiredValue(Name))}";
 }

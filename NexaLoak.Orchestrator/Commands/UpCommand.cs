@@ -62,7 +62,7 @@ internal static class UpCommand
     );
 
     private static readonly Option<string?> Engine = FileOption(
-        "--engine",
+        "--engine-file",
         $"Xray or V2Ray: the zip of a release, or the program. By default the first server downloads Xray {TestedXray.Version}."
     );
 
@@ -136,6 +136,7 @@ internal static class UpCommand
         Address.Validators.Add(static result =>
             CheckedOption.Require(result, FleetRules.IsAddress, "is not an IPv4 address, such as 203.0.113.7.")
         );
+        Engine.Aliases.Add("--engine");
         VpnPort.Validators.Add(static result =>
             CheckedOption.Require(
                 result,
@@ -318,7 +319,7 @@ internal static class UpCommand
             ? keys
             : throw new OperatorException(
                 $"No key for the backup was found. With --recovery-file, name your copy of {RecoveryFile.Name}, "
-                    + "or the key from 'nexaloak snapshot key'."
+                    + "or the key from 'nexaloak backup key'."
             );
 
     private static async Task RequireConsentAsync(PanelPlan panel, bool needsForce, UpRequest request, CancellationToken cancellationToken)

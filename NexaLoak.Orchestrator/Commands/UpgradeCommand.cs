@@ -38,7 +38,7 @@ internal static class UpgradeCommand
         };
         command.WithExamples("nexaloak upgrade nexaloak_0.2.0_amd64.deb", "nexaloak upgrade");
         command.SetAction(RunAsync);
-        return command;
+        return command.WithDefaultVerb("nexaloak upgrade show", "Show the upgrade's progress.");
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)

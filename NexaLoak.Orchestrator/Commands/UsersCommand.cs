@@ -11,20 +11,20 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak users</c>: who may use the VPN services.</summary>
 internal static class UsersCommand
 {
-    private static readonly Argument<string> Name = new("NAME") { Description = "The user's name." };
+    private static readonly Argument<string> Name = NameArguments.User;
     private static readonly Option<bool> Qr = new("--qr") { Description = "Also show the links as QR codes, except with --json." };
-    private static readonly Option<bool> Off = new("--disable", "--off") { Description = "Disable the user." };
-    private static readonly Option<bool> On = new("--enable", "--on") { Description = "Enable the user." };
+    private static readonly Option<bool> Off = new("--disable", "--off") { Hidden = true };
+    private static readonly Option<bool> On = new("--enable", "--on") { Hidden = true };
 
     /// <summary>The grace period of a renewal.</summary>
-    public static readonly Option<string> Days = new Option<string>("--days")
+    public static readonly Option<string> Days = new Option<string>("--grace-days", "--days")
     {
         Description = "Days for which the old links work and the old subscription returns the new ones. Use 0 for a leaked link.",
         HelpName = "N",
         DefaultValueFactory = _ => "3",
     }.Checked(
         typed => ReadDays(typed) is not null,
-        $"is not valid. The grace period (--days) must be 0 to {UserService.MaxGraceDays} whole days, such as 3, 3d or 2w."
+        $"is not valid. The grace period must be 0 to {UserService.MaxGraceDays} whole days, such as 3, 3d or 2w."
     );
 
     public static Command Build()
@@ -44,10 +44,10 @@ internal static class UsersCommand
         add.WithExamples("nexaloak users add alice --qr", "nexaloak users add bob --quota 50GB --reset 30d --expires 90d");
         Command edit = Post(
             "edit",
-            "Change a user's expiry, quota, device limit, groups or note; enable or disable the user.",
+            "Change a user's expiry, quota, device limit, groups or note.",
             [.. UserOptions.All, Off, On]
         ).WithImpactOptions();
-        edit.WithExamples("nexaloak users edit alice --quota 100GB", "nexaloak users edit alice --disable");
+        edit.WithExamples("nexaloak users edit alice --quota 100GB");
         add.Validators.Add(UserOptions.CheckHold);
         edit.Validators.Add(UserOptions.CheckHold);
         edit.Validators.Add(result =>
@@ -57,15 +57,18 @@ internal static class UsersCommand
                 result.AddError("--disable (--off) and --enable (--on) contradict each other");
             }
         });
-        Command renew = Post("renew", "Replace a user's links. For a leaked link, add --days 0.", Days, Qr, ImpactOptions.DryRun, Confirmation.Yes);
-        renew.WithExamples("nexaloak users renew alice --days 0");
-        return new Command("users", "Add, list, edit or remove VPN users, and set their quotas.")
+        Command renew = Post(
+            "rotate-links", "Replace a user's links. For a leaked link, add --grace-days 0.", Days, Qr, ImpactOptions.DryRun, Confirmation.Yes);
+        renew.WithExamples("nexaloak users rotate-links alice --grace-days 0");
+        return new Command("users", "Add, list, show, edit, extend, disable or remove VPN users.")
         {
             add,
             ListUsersCommand.Build(),
             show,
             BuildUsage(),
             edit,
+            Post("disable", "Disconnect a user, and keep the account.").WithExamples("nexaloak users disable alice"),
+            Post("enable", "Let a disabled user connect again.").WithExamples("nexaloak users enable alice"),
             RenameUserCommand.Build(Name),
             BuildExtend(),
             BulkUsersCommand.Build(),
@@ -73,7 +76,7 @@ internal static class UsersCommand
             Post("reset", "Reset a user's used traffic.", Confirmation.Yes).WithExamples("nexaloak users reset alice"),
             UsersImportCommand.Create(),
             UsersExportCommand.Create(),
-            Post("remove", "Remove a user, and close the user's open connections.", Confirmation.Yes)
+            Post("remove", "Remove a user, and close the user's open connections.", ImpactOptions.DryRun, Confirmation.Yes)
                 .WithExamples("nexaloak users remove alice"),
         }.WithExamples("nexaloak users add alice --qr", "nexaloak users edit alice --quota 100GB");
     }
@@ -115,9 +118,10 @@ internal static class UsersCommand
         return extend.WithExamples("nexaloak users extend alice 30d", "nexaloak users extend alice 30d 50GB");
     }
 
-    private static Command Post(string verb, string description, params Option[] options)
+    private static Command Post(string name, string description, params Option[] options)
     {
-        var command = new Command(verb, description) { Name };
+        string verb = name switch { "enable" or "disable" => "edit", "rotate-links" => "renew", _ => name };
+        var command = new Command(name, description) { Name };
         foreach (Option option in options)
         {
             command.Add(option);
@@ -127,8 +131,14 @@ internal static class UsersCommand
         command.Add(LocalNode.Json);
         command.SetAction((arguments, cancellation) => AskAsync(arguments, async node =>
         {
-            bool? off = arguments.GetValue(Off) || arguments.GetValue(On) ? arguments.GetValue(Off) : null;
+            bool? off = name == "disable" || arguments.GetValue(Off) ? true : name == "enable" || arguments.GetValue(On) ? false : null;
             int? days = options.Contains(Days) ? ReadDays(arguments.GetRequiredValue(Days)) : null;
+            if (arguments.GetValue(ImpactOptions.DryRun))
+            {
+                // A node without v2 would ignore the flag, and refuses this.
+                await node.CallAsync(UserOperations.List, new ListUsersRequest(Limit: 1), cancellation);
+            }
+
             await ConfirmAsync(verb, days, arguments, node, cancellation);
             string route = Route(
                 verb, arguments, [.. UserOptions.ToParameters(arguments), ("off", off), ("days", days), .. ImpactOptions.ToParameters(arguments)]);
@@ -168,7 +178,7 @@ internal static class UsersCommand
     private static string Question(string verb) =>
         verb switch
         {
-            "renew" => "Replace this user's links?",
+            "renew" => "This adds no time: 'nexaloak users extend' does that. Replace this user's links?",
             "reset" => "Reset this user's traffic to zero?",
             _ => "Remove this user?",
         };
@@ -197,7 +207,7 @@ internal static class UsersCommand
             && !arguments.GetValue(ImpactOptions.DryRun))
         {
             await errors.WriteLineAsync(
-                "The replaced links still work, and their subscription returns the new ones. If a link has leaked, repeat with --days 0.");
+                "The replaced links still work, and their subscription returns the new ones. For a leak, repeat with --grace-days 0.");
         }
 
         return 0;

@@ -18,9 +18,9 @@ internal static class VpnCommand
         Description = "The VPN config template, in the JSON format of V2Ray or Xray. Geo files that it names are taken from its directory.",
     };
 
-    private static readonly Argument<string> Server = new("SERVER") { Description = "The server's name, as in 'nexaloak status'." };
+    private static readonly Argument<string> Server = NameArguments.Server;
 
-    private static readonly Option<bool> Operator = new("--operator")
+    private static readonly Option<bool> Operator = new("--template", "--operator")
     {
         Description = "Show the template as it was set, without what nexaloak adds for this node.",
     };
@@ -47,7 +47,7 @@ internal static class VpnCommand
         example.WithExamples("nexaloak vpn example > service.json");
         example.SetAction(arguments => arguments.InvocationConfiguration.Output.WriteLine(ExampleDocument.Text));
         var show = new Command("show", "Show the config of this node's VPN service.") { LocalNode.Config, LocalNode.Json, Operator };
-        show.WithExamples("nexaloak vpn show --operator");
+        show.WithExamples("nexaloak vpn show --template");
         show.SetAction(ShowAsync);
         return new Command("vpn", "Set the VPN config and engine; start or stop VPN services.")
         {
@@ -56,9 +56,9 @@ internal static class VpnCommand
             show,
             rollback,
             VpnEngineCommand.Build(),
-            VpnRolloutCommand.Build(),
+            VpnRolloutCommand.Build().WithDefaultVerb("nexaloak vpn rollout show", "Show its progress."),
             VpnPresetCommand.Build(),
-            VpnKeyCommand.Build(),
+            VpnKeyCommand.Build().WithDefaultVerb("nexaloak vpn key show", "Show the public key."),
             Steer("restart", "Restart a server's VPN service, after draining it for up to a minute if others can take its users.")
                 .WithExamples("nexaloak vpn restart n4"),
             Steer("stop", "Stop a server's VPN service, and remove its address from DNS.").WithExamples("nexaloak vpn stop n4"),

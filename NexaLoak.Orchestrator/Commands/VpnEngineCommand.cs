@@ -10,11 +10,7 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak vpn engine</c>: shows, installs or chooses the version of the VPN engine.</summary>
 internal static class VpnEngineCommand
 {
-    private static readonly Argument<string?> Version = new("VERSION")
-    {
-        Description = "The version to roll out, such as 26.7.28. Without it, show the versions.",
-        Arity = ArgumentArity.ZeroOrOne,
-    };
+    private static readonly Argument<string?> Version = new("VERSION") { Description = "The version to roll out, such as 26.7.28." };
 
     private static readonly Argument<string?> Source = new("SOURCE")
     {
@@ -24,7 +20,7 @@ internal static class VpnEngineCommand
 
     private static readonly Option<string?> Kind = new("--engine") { Description = "xray (the default) or v2ray.", HelpName = "NAME" };
 
-    private static readonly Option<string?> From = new("--from")
+    private static readonly Option<string?> From = new("--mirror", "--from")
     {
         Description = "Download from a mirror of the releases page on GitHub.",
         HelpName = "URL",
@@ -54,22 +50,23 @@ internal static class VpnEngineCommand
         install.SetAction(InstallAsync);
         var engine = new Command("engine", "Show the engine's versions, or roll out one that the fleet has.")
         {
-            Version,
             LocalNode.Config,
             LocalNode.Json,
             install,
         }.WithImpactOptions();
-        engine.WithExamples("nexaloak vpn engine", "nexaloak vpn engine 26.7.28");
-        engine.SetAction(
-            (arguments, cancellation) =>
-                LocalNode.AskAsync(arguments, node =>
-                    arguments.GetValue(Version) is { } version
-                        ? PinAsync(arguments, node, version.Trim(), cancellation)
-                        : node.GetAsync("engine/", cancellation)
-                )
-        );
-        return engine;
+        Command use = Verbs.Create("use", "Roll out a version that the fleet has.", Version).WithImpactOptions();
+        return engine
+            .WithChange(use.WithExamples("nexaloak vpn engine use 26.7.28"), RunAsync)
+            .WithDefaultVerb("nexaloak vpn engine list", "List the versions.")
+            .WithExamples("nexaloak vpn engine");
     }
+
+    private static Task<int> RunAsync(string? version, ParseResult arguments, CancellationToken cancellation) =>
+        LocalNode.AskAsync(arguments, node =>
+            version is null
+                ? node.RenderAsync(EngineOperations.Get, new EmptyRequest(), cancellation)
+                : PinAsync(arguments, node, version.Trim(), cancellation)
+        );
 
     private static async Task<string> PinAsync(ParseResult arguments, OperatorClient node, string name, CancellationToken cancellationToken)
     {
@@ -78,7 +75,8 @@ internal static class VpnEngineCommand
             async () => (await node.CallAsync(EngineOperations.Pin, new EnginePinRequest(name), cancellationToken, isDryRun: true)).Impact,
             cancellationToken
         );
-        return await node.PostAsync(V1Url.Of("engine/", [("name", name), .. ImpactOptions.ToParameters(arguments)]), "", cancellationToken);
+        var request = new EnginePinRequest(name) { Force = ImpactOptions.IsForced(arguments) };
+        return await node.RenderAsync(EngineOperations.Pin, request, cancellationToken, arguments.GetValue(ImpactOptions.DryRun));
     }
 
     private static async Task<int> InstallAsync(ParseResult arguments, CancellationToken cancellationToken)
@@ -104,7 +102,7 @@ internal static class VpnEngineCommand
         if (arguments.GetValue(isRelease ? FileVersion : From) is not null)
         {
             throw new OperatorException(
-                isRelease ? "--engine-version is for files. Leave it out." : "--from is for releases. Leave it out."
+                isRelease ? "--engine-version is for files. Leave it out." : "--mirror is for releases. Leave it out."
             );
         }
 

@@ -1,9 +1,13 @@
 using System.CommandLine;
+using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Webhooks;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak webhooks</c>: configures the receivers of user events.</summary>
+/// <summary><c>nexaloak admin webhooks</c>: configures the receivers of user events.</summary>
 internal static class WebhooksCommand
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "A name for the receiver, such as shop." };
@@ -30,38 +34,36 @@ internal static class WebhooksCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        set.WithExamples("nexaloak webhooks set shop https://shop.example.com/hook --secret-file secret");
+        set.WithExamples("nexaloak admin webhooks set shop https://shop.example.com/hook --secret-file secret");
         set.SetAction(SetAsync);
         var list = new Command("list", "List the webhooks with their queues and errors.") { LocalNode.Config, LocalNode.Json };
-        list.WithExamples("nexaloak webhooks list");
-        list.SetQuery("webhooks");
+        list.WithExamples("nexaloak admin webhooks list");
+        list.Calls(() => WebhookOperations.List, _ => new PageRequest());
         var remove = new Command("remove", "Remove a webhook and its queue.") { Name, LocalNode.Config, LocalNode.Json };
-        remove.WithExamples("nexaloak webhooks remove shop");
-        remove.SetAction(
-            (arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync(Path(arguments), cancellation))
+        remove.WithExamples("nexaloak admin webhooks remove shop");
+        remove.Calls(() => WebhookOperations.Delete, arguments => new NameRequest(arguments.GetRequiredValue(Name).Trim()));
+        return new Command("webhooks", "Send user events to a shop bot.") { set, list, remove }.WithExamples(
+            "nexaloak admin webhooks list"
         );
-        return new Command("webhooks", "Send user events to a shop bot.") { set, list, remove }.WithExamples("nexaloak webhooks list");
     }
 
     private static Option<string[]> ListOf(string name, string description) => new(name) { Description = description, HelpName = "LIST" };
 
-    private static string Path(ParseResult arguments) => $"webhooks/{Uri.EscapeDataString(arguments.GetRequiredValue(Name).Trim())}";
-
     private static async Task<int> SetAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
         string secret = await TextInput.ReadAsync(arguments.GetValue(Secret), "the secret", cancellationToken);
-        string path =
-            $"{Path(arguments)}?url={Uri.EscapeDataString(arguments.GetRequiredValue(Url))}"
-            + Query("usagePercents", Usage, "%")
-            + Query("daysLeft", DaysLeft, "d")
-            + Query("events", Events, "");
-        return await LocalNode.AskAsync(arguments, node => node.PostAsync(path, secret, cancellationToken));
+        (string name, string url) = (arguments.GetRequiredValue(Name).Trim(), arguments.GetRequiredValue(Url));
+        var request = new WebhookRequest(name, url, secret, Numbers(Usage, '%'), Numbers(DaysLeft, 'd'), Items(Events));
+        return await OperationCalls.PrintAsync(WebhookOperations.Set, request, arguments, cancellationToken);
 
-        string Query(string field, Option<string[]> option, string unit) =>
-            string.Concat(
-                from list in arguments.GetValue(option) ?? []
-                from value in list.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)
-                select $"&{field}={Uri.EscapeDataString(value.TrimEnd(unit.ToCharArray()))}"
+        string[] Items(Option<string[]> option) =>
+            string.Join(',', arguments.GetValue(option) ?? []).Split([',', ' '], StringSplitOptions.RemoveEmptyEntries);
+
+        uint[] Numbers(Option<string[]> option, char unit) =>
+            Array.ConvertAll(Items(option), item =>
+                uint.TryParse(TypedText.Normalize(item).TrimEnd(unit), CultureInfo.InvariantCulture, out uint number)
+                    ? number
+                    : throw OperatorException.Invalid($"{option.Name} needs whole numbers, and got '{item}'.")
             );
     }
 }

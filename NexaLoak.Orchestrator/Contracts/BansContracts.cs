@@ -76,7 +76,7 @@ internal sealed record ProbeTokenResponse(
     string Name,
     string Network,
     string? Country,
-    [property: Description("The argument of 'nexaloak probe'. It is shown only once, and is null in a dry run.")] string? Token
+    [property: Description("The argument of 'nexaloak bans probes run'. It is shown only once, and is null in a dry run.")] string? Token
 );
 
 internal sealed record SpareAddressRequest(string Name, [property: Description("A further IPv4 address of the server.")] string Address);

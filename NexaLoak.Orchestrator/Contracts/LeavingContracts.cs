@@ -13,7 +13,8 @@ internal sealed record ServerRemovalRequest(
     string Name,
     [property: Description("True for a compromised server, which is locked out at once.")] bool? Seized = null,
     [property: Description("Time between draining and removal. The default is 600.")] int? WaitSeconds = null,
-    [property: Description("The CA's signature on the seizure, in hexadecimal. 'nexaloak remove' creates it.")] string? Signature = null
+    [property: Description("The CA's signature on the seizure, in hexadecimal. 'nexaloak servers remove' creates it.")]
+        string? Signature = null
 );
 
 internal sealed record ServerRemovalResponse(

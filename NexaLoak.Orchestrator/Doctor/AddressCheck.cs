@@ -17,12 +17,12 @@ internal sealed class AddressCheck : IDoctorCheck
     /// <param name="listed">Its entry in its status; <c>null</c> while it does not run.</param>
     public static Finding Evaluate(string name, string own, bool isLocal, ServerStatus? listed)
     {
-        string remedy = $"If the public address has changed, run 'nexaloak address set {name}=ADDRESS' on a voter.";
+        string remedy = $"If the public address has changed, run 'nexaloak servers address set {name}=ADDRESS' on a voter.";
         return listed switch
         {
             { Address: { Length: > 0 } old } when old != own => Finding.Wrong(
                 $"{name} is at {own}, but the fleet lists it at {old}. If that lasts for a minute, run "
-                    + $"'nexaloak address set {name}={own}' on a voter, and name all other servers that have moved too."
+                    + $"'nexaloak servers address set {name}={own}' on a voter, and name all other servers that have moved too."
             ),
             _ when isLocal => Finding.Ok($"This machine has the address {own}."),
             { Through.Count: > 0 } => Finding.Ok($"Users reach {name} through {string.Join(", ", listed.Through)}."),

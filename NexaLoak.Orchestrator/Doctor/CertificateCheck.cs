@@ -25,7 +25,8 @@ internal sealed class CertificateCheck : IDoctorCheck
         }
         catch (Exception error) when (error is CryptographicException or IOException or UnauthorizedAccessException)
         {
-            return Finding.Wrong($"{file} can't be used: {error.Message} Restore the file that 'nexaloak init' wrote for this server.");
+            return Finding.Wrong($"{file} can't be used: {error.Message} Restore the file that "
+                + $"'nexaloak node init' wrote for this server.");
         }
     }
 }

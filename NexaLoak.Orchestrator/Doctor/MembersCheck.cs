@@ -29,7 +29,7 @@ internal sealed class MembersCheck : IDoctorCheck
                 .OfType<string>()
                 .Select(obstacle =>
                     Finding.Wrong($"{obstacle}. Start nexaloak there, and open that port in the firewalls of both servers. "
-                        + "If it has a new address, run 'nexaloak address set NAME=ADDRESS' on a voter.")
+                        + "If it has a new address, run 'nexaloak servers address set NAME=ADDRESS' on a voter.")
                 ),
             .. exits
                 .Where(exit => exit.State is "silent" or "crashed")

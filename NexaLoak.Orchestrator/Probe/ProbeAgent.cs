@@ -151,7 +151,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         {
             await output.WriteLineAsync(
                 "No server accepted this probe's signature. Check this computer's clock, "
-                + $"or create a new token with 'nexaloak ban probe {token.Name}'.");
+                + $"or create a new token with 'nexaloak bans probes add {token.Name}'.");
         }
 
         Task<PageAnswer?> AskAsync(IPEndPoint server)

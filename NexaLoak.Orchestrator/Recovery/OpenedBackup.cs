@@ -59,13 +59,13 @@ internal sealed class OpenedBackup
             byte[] content = File.ReadAllBytes(file);
             if (!Box.IsBeginning(content))
             {
-                throw new OperatorException($"{file} is not a backup. Name a file from 'nexaloak snapshot save', copied unchanged.");
+                throw new OperatorException($"{file} is not a backup. Name a file from 'nexaloak backup save', copied unchanged.");
             }
 
             using ECDiffieHellman key = FindKey(content, keys)
                 ?? throw new OperatorException(
                     $"{file} is encrypted for another key, or damaged. With {keyOption}, name the fleet's newest recovery file, "
-                        + "or the key from 'nexaloak snapshot key' that was set when the backup was made."
+                        + "or the key from 'nexaloak backup key' that was set when the backup was made."
                 );
             return new OpenedBackup(FleetBackup.Parser.ParseFrom(BackupFile.Open(content, key)), key);
         }

@@ -18,8 +18,7 @@ internal sealed record RecoveryFile(SavedAuthority? Authority, IReadOnlyList<str
     private const string Begin = "-----BEGIN";
     private const string Damaged = "It is truncated or damaged. Use another copy.";
 
-    private const string NoKeys =
-        $"It is not a recovery file. Name the {Name} from 'nexaloak up', or the key from 'nexaloak snapshot key'.";
+    private const string NoKeys = $"It is not a recovery file. Name the {Name} from 'nexaloak up', or the key from 'nexaloak backup key'.";
 
     private const string Header = """
         NexaLoak recovery file. Keep it secret: it gives full access to the fleet and its backups.

@@ -26,7 +26,8 @@ internal static class RestoreAdvice
         }
 
         yield return $"The backup lists these exit nodes: {Words.List(exits)}. "
-            + "Run 'nexaloak remove NAME' for each that is lost, with --seized if someone else has it. Then run 'nexaloak confirm'.";
+            + "Run 'nexaloak servers remove NAME' for each that is lost, with --seized if someone else has it. Then run "
+            + "'nexaloak servers confirm'.";
         using ClusterCertificateAuthority authority = SavedAuthority.Load(directory);
         if (backup.HasOtherAuthority(authority.Certificate))
         {

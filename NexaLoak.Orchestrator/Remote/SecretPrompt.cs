@@ -21,8 +21,11 @@ internal static class SecretPrompt
     /// <summary>Whether this process has a controlling terminal.</summary>
     public static bool HasTerminal { get; } = CanOpenTerminal();
 
+    /// <summary>Keeps this process from asking, as during tab completion.</summary>
+    public static bool IsForbidden { get; set; }
+
     /// <summary>Whether the operator can be asked at all.</summary>
-    public static bool IsAvailable => HasTerminal || AskPass is not null;
+    public static bool IsAvailable => !IsForbidden && (HasTerminal || AskPass is not null);
 
     /// <summary>Whether prompts go to the program in <c>SSH_ASKPASS</c>.</summary>
     public static bool UsesAskPass => AskPass is not null && (!HasTerminal || AskPassMode is "force" or "prefer");

@@ -8,7 +8,7 @@ using Raft.Transport.Grpc.Security;
 
 namespace NexaLoak.Orchestrator.Up;
 
-/// <summary>The fleet's directory on the operator's machine: what <c>nexaloak init</c> writes, and the records of <c>up</c>.</summary>
+/// <summary>The fleet's directory on the operator's machine: what <c>nexaloak node init</c> writes, and the records of <c>up</c>.</summary>
 internal sealed class FleetDirectory(string location)
 {
     /// <summary>The name of the server that founds the fleet.</summary>

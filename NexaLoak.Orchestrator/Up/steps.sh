@@ -109,7 +109,7 @@ replace_token() {
     install -o nexaloak -g nexaloak -m 0600 "$part" /etc/nexaloak/cloudflare.token
 }
 
-# Finishes 'nexaloak install' or 'nexaloak join' after it has written the configuration.
+# Finishes 'nexaloak node install' or 'nexaloak node join' after it has written the configuration.
 start_node() {
     local user
     user="$(systemctl show --property=User --value nexaloak.service)"

@@ -91,8 +91,8 @@ public sealed class AddressChangeTests
 
         await server.MoveAsync("203.0.113.11", PrivateAddress);
         await server.BootAsync();
-        await server.WaitForStatusAsync("nexaloak address set");
-        Assert.That((await server.TryAsync("nexaloak doctor")).Text, Does.Match("(?m)^wrong +address .*nexaloak address set n1="));
+        await server.WaitForStatusAsync("nexaloak servers address set");
+        Assert.That((await server.TryAsync("nexaloak doctor")).Text, Does.Match("(?m)^wrong +address .*nexaloak servers address set n1="));
         await world.FollowAsync("getting-started/first-fleet.md", "new-address");
 
         await FirstFleet.AssertServesAsync(world, FirstFleet.SubscriptionIn(printed), "n1");

@@ -140,7 +140,9 @@ public sealed class SelfHealingTests
 
     private static async Task FollowAlertAsync(Server voter, Server workstation)
     {
-        string command = await voter.WaitAsync("nexaloak status --json | jq -r .verdict.you | grep -o \"nexaloak admit hetzner[^']*\"");
+        string command = await voter.WaitAsync(
+            "nexaloak status --json | jq -r .verdict.you | grep -o \"nexaloak servers admit hetzner[^']*\""
+        );
         await workstation.RunAsync($"cd fleet; {command}");
     }
 

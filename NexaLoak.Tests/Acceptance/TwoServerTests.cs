@@ -13,7 +13,7 @@ public sealed class TwoServerTests
     {
         await using World world = await World.StartAsync();
         SmallFleet fleet = await SmallFleet.CreateAsync(world);
-        Assert.That(await fleet.GrowAsync(), Does.Contain("Voters: n1. Standby: n2.").And.Contain("nexaloak takeover"));
+        Assert.That(await fleet.GrowAsync(), Does.Contain("Voters: n1. Standby: n2.").And.Contain("nexaloak node takeover"));
         (Server workstation, Server n1, Server n2) = (fleet.Workstation, fleet.Servers[0], fleet.Servers[1]);
 
         await n2.CutPowerAsync();
@@ -23,7 +23,7 @@ public sealed class TwoServerTests
         await FirstFleet.AssertServesAsync(world, before, "n1", "n2");
 
         await n1.CutPowerAsync();
-        await workstation.WaitForStatusAsync("nexaloak takeover");
+        await workstation.WaitForStatusAsync("nexaloak node takeover");
         await workstation.RunAsync("nexaloak takeover");
         await FirstFleet.AssertServesAsync(world, before, "n2");
         Uri after = await fleet.AddUserAsync("after", n2);
@@ -56,7 +56,7 @@ public sealed class TwoServerTests
 
         await n1.MoveAsync(fleet.NextAddress(), "10.0.0.5");
         await n1.BootAsync();
-        await workstation.WaitForStatusAsync("nexaloak address set n1=ADDRESS");
+        await workstation.WaitForStatusAsync("nexaloak servers address set n1=ADDRESS");
         Assert.That((await workstation.TryAsync("nexaloak status")).AllText, Does.Not.Contain("reports an error"));
         ProgramResult mistyped = await workstation.TryAsync($"nexaloak address set n1={fleet.NextAddress()}");
         Assert.That(mistyped.ErrorText, Does.Contain("n1 could not be verified"));
@@ -67,7 +67,7 @@ public sealed class TwoServerTests
         await n2.MoveAsync(fleet.NextAddress());
         await n2.BootAsync();
         ProgramResult up = await workstation.TryAsync($"nexaloak up root@{n2.Address} --domain {World.Domain}");
-        Assert.That(up.ErrorText, Does.Contain("nexaloak takeover"));
+        Assert.That(up.ErrorText, Does.Contain("nexaloak node takeover"));
         await workstation.RunAsync("nexaloak takeover");
         await fleet.AssertServesAsync(n2);
     }

@@ -43,6 +43,16 @@ public sealed class CliReferenceTests
             }
         }
 
+        page.Block("## Earlier spellings");
+        page.Paragraph("These still work, with the same output. A renamed command keeps its subcommands.");
+        IEnumerable<(string, string)> options =
+            from command in InProcessCli.Root.Descendants()
+            let name = command.FullName()["nexaloak ".Length..]
+            from option in command.Options.Where(option => !option.Hidden)
+            from released in ReleasedSpellings.Of(option)
+            select (released, $"{name} {option.Name}");
+        (string Released, string Current)[] all = [.. ReleasedSpellings.Commands.Concat(ReleasedSpellings.Forms).Order(), .. options];
+        page.Table(["earlier", "now"], all.Select(pair => (string[])[$"`{pair.Released}`", $"`{pair.Current}`"]));
         return page;
     }
 
@@ -55,17 +65,18 @@ public sealed class CliReferenceTests
             return;
         }
 
+        Argument[] arguments = [.. command.Arguments.Where(argument => !argument.Hidden)];
         Option[] own = [.. command.Options.Except(Common).Where(option => !option.Hidden)];
         string[] usage =
         [
             command.FullName(),
-            .. command.Arguments.Select(Label),
+            .. arguments.Select(Label),
             .. own.Length > 0 ? ["[options]"] : (string[])[],
             .. command.Options.Intersect(Common).Select(option => $"[{Label(option)}]"),
         ];
         page.Block($"`{string.Join(' ', usage)}`");
         page.Paragraph(command.Description!);
-        page.Table(["argument or option", "description"], command.Arguments.Select(Row).Concat(own.Select(Row)));
+        page.Table(["argument or option", "description"], arguments.Select(Row).Concat(own.Select(Row)));
         page.Block(HelpExamples.Of(command).Select(example => $"    {example}"));
     }
 
@@ -80,7 +91,7 @@ public sealed class CliReferenceTests
             option.TakesValue() ? Values(option) : "",
             option.Required ? " Required." : "",
             fallback.Length > 0 ? $" Default: `{fallback}`." : "",
-            .. option.Aliases.Select(alias => $" Alias: `{alias}`."),
+            .. option.Aliases.Except(ReleasedSpellings.Of(option)).Select(alias => $" Alias: `{alias}`."),
         ];
         return [$"`{Label(option)}`", string.Concat(sentences)];
     }

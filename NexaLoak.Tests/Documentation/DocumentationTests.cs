@@ -64,7 +64,7 @@ public sealed partial class DocumentationTests
                 help = await HelpAsync(helps, command);
             }
 
-            bool isCommand = at > 1 || words.Length == 1 || words[1].StartsWith('-') || !char.IsAsciiLetterLower(words[1][0]);
+            bool isCommand = at > 1 || words is [_] or ["nexaloak", "help", ..] || words[1].StartsWith('-') || !char.IsAsciiLetterLower(words[1][0]);
             IEnumerable<string> unknown = words.Skip(at).Where(static word => OptionName().IsMatch(word))
                 .Where(option => !help.Any(each => Regex.IsMatch(each, $@"(^|[ ,]){Regex.Escape(option)}([ ,]|$)")));
             wrong.AddRange(isCommand ? unknown.Select(option => $"{page}: '{command}' has no {option}") : [$"{page}: there is no '{line}'"]);

@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Tests.Orchestrator;
 
-/// <summary>The files of a small fleet in a folder of its own, as <c>nexaloak init</c> writes them.</summary>
+/// <summary>The files of a small fleet in a folder of its own, as <c>nexaloak node init</c> writes them.</summary>
 internal sealed class FleetFiles : IDisposable
 {
     public FleetFiles(Func<FleetPlan, FleetPlan>? change = null)

@@ -31,7 +31,7 @@ public sealed class InitTests
         ProgramResult result = await InitAsync();
 
         result.Require();
-        Assert.That(result.Output, Has.Some.Contains("nexaloak serve --config nexaloak.json"));
+        Assert.That(result.Output, Has.Some.Contains("nexaloak node serve --config nexaloak.json"));
         Assert.That(Files(), Is.EquivalentTo(new[]
         {
             "ca.crt", "ca.key",
@@ -60,7 +60,7 @@ public sealed class InitTests
         ProgramResult result = await InitAsync("--out", $"{Out} one/");
 
         Assert.That(result.Output, Has.Some.EndsWith($"scp -r '{Out} one/n2' root@10.0.0.2:"), string.Concat(result.Errors));
-        Assert.That(result.Output, Has.Some.EndsWith("ssh root@10.0.0.2 'nexaloak install n2 && rm -r n2'"));
+        Assert.That(result.Output, Has.Some.EndsWith("ssh root@10.0.0.2 'nexaloak node install n2 && rm -r n2'"));
     }
 
     [Test]
@@ -137,7 +137,7 @@ public sealed class InitTests
 
         Assert.That(result.ExitCode, Is.EqualTo(2));
         Assert.That(result.Errors, Has.Count.EqualTo(1));
-        Assert.That(result.Errors[0], Does.StartWith("nexaloak: ").And.Contain(cause).And.EndWith("See 'nexaloak init --help'."));
+        Assert.That(result.Errors[0], Does.StartWith("nexaloak: ").And.Contain(cause).And.EndWith("See 'nexaloak node init --help'."));
         Assert.That(Directory.Exists(Out), Is.False);
     }
 

@@ -13,14 +13,14 @@ public sealed class ServeRefusalTests
 {
     [Test]
     public async Task An_unknown_option()
-        => AssertRefused(await ProgramRun.RunAsync("serve", "--verbose"), 2, "'--verbose'", "See 'nexaloak serve --help'.");
+        => AssertRefused(await ProgramRun.RunAsync("serve", "--verbose"), 2, "'--verbose'", "See 'nexaloak node serve --help'.");
 
     [Test]
     public async Task A_missing_configuration()
     {
         ProgramResult result = await ProgramRun.RunAsync("serve", "--config", "/nowhere/nexaloak.json");
 
-        AssertRefused(result, 1, "/nowhere/nexaloak.json: there is no such", "'nexaloak init'");
+        AssertRefused(result, 1, "/nowhere/nexaloak.json: there is no such", "'nexaloak node init'");
     }
 
     [Test]
@@ -169,7 +169,7 @@ public sealed class ServeRefusalTests
             root["tls"]!["key"] = "../n2/node.key";
         });
 
-        AssertRefused(await ServeAsync(files), 1, "nexaloak://c1/2", "'nexaloak init'");
+        AssertRefused(await ServeAsync(files), 1, "nexaloak://c1/2", "'nexaloak node init'");
     }
 
     [Test]
@@ -178,7 +178,7 @@ public sealed class ServeRefusalTests
     {
         using var files = new FleetFiles();
         await File.WriteAllTextAsync(Path.Combine(files.Fleet, "n1", "node.crt"), "");
-        AssertRefused(await ServeAsync(files), 1, "$.tls: ", "'nexaloak init'");
+        AssertRefused(await ServeAsync(files), 1, "$.tls: ", "'nexaloak node init'");
     }
 
     private static Task<ProgramResult> ServeAsync(FleetFiles files) => ProgramRun.RunAsync("serve", "--config", files.Config);

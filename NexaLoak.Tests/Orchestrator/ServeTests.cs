@@ -105,7 +105,7 @@ public sealed class ServeTests
         Assert.That(result.ExitCode, Is.EqualTo(1));
         Assert.That(result.Errors, Has.Count.EqualTo(1));
         Assert.That(result.Errors[0], Does.StartWith("nexaloak: http://127.0.0.1:").And.Contain("cannot be reached"));
-        Assert.That(result.Errors[0], Does.EndWith("Check that 'nexaloak serve' runs there."));
+        Assert.That(result.Errors[0], Does.EndWith("Check that 'nexaloak node serve' runs there."));
     }
 
     [Test]

@@ -1,5 +1,8 @@
 using System.Collections.Concurrent;
+using System.CommandLine;
+using System.CommandLine.Completions;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Tests.Orchestrator.Commands;
 using NUnit.Framework;
 
@@ -23,6 +26,12 @@ public sealed partial class ReleasedCommandsTests
     public async Task A_command_takes_the_options_that_it_took(string command, string[] options)
     {
         string[] words = [.. command.Split(' ').Where(word => char.IsAsciiLetter(word[0]))];
+        if (words[0] == "nexaloak")
+        {
+            Assert.That(InProcessCli.Parse(words[1..], parsed => Differences(parsed, command, options).ToArray()), Is.Empty);
+            return;
+        }
+
         ProgramResult help = await HelpAsync(words[0], words[1..]);
         Assert.That(help.ExitCode, Is.Zero, string.Join('\n', help.Errors));
         Match[] offered = [.. help.Output.Select(line => OptionLine().Match(line)).Where(line => line.Success)];
@@ -49,14 +58,47 @@ public sealed partial class ReleasedCommandsTests
             "the arguments are the same");
     }
 
-    private static async Task<ProgramResult> HelpAsync(string program, string[] command)
+    // The help omits earlier spellings, so this asks the parser.
+    private static IEnumerable<string> Differences(ParseResult parsed, string usage, string[] options)
     {
-        // In this process: starting one for each of a hundred commands takes half a minute.
-        if (program == "nexaloak")
+        Command command = parsed.CommandResult.Command;
+        if (Usage(command) != ArgumentName().Replace(usage, "<>"))
         {
-            return InProcessCli.Help(command);
+            yield return $"The arguments are now: {Usage(command)}";
         }
 
+        List<Option?> released = [];
+        foreach (string[] option in options.Select(line => line.Split(' ', 2)))
+        {
+            string[] values = option[^1].Contains('|', StringComparison.Ordinal) ? option[^1].Trim('<', '>').Split('|') : [];
+            released.Add(command.Options.FirstOrDefault(one => one.Spellings().Contains(option[0])));
+            if (released[^1] is not { } found || found.TakesValue() != option.Length > 1 || values.Except(ValuesOf(found)).Any())
+            {
+                yield return $"{option[0]} is missing, or takes other values.";
+            }
+        }
+
+        foreach (Option option in command.Options.Where(one => one.Required && !released.Contains(one)))
+        {
+            yield return $"{option.Name} is new, and required.";
+        }
+
+        static IEnumerable<string> ValuesOf(Option option) =>
+            option.HelpName?.Split('|') ?? option.GetCompletions(CompletionContext.Empty).Select(item => item.Label);
+    }
+
+    private static string Usage(Command command) =>
+        (command.Parents.FirstOrDefault() is Command parent ? $"{Usage(parent)} {command.Name}" : "nexaloak")
+        + string.Concat(
+            from argument in command.Arguments
+            let label = argument.Arity.MaximumNumberOfValues > 1 ? "<>..." : "<>"
+            select argument.Arity.MinimumNumberOfValues == 0 ? $" [{label}]" : $" {label}");
+
+    [GeneratedRegex("<[^>]+>")]
+    private static partial Regex ArgumentName();
+
+    private static async Task<ProgramResult> HelpAsync(string program, string[] command)
+    {
         string key = string.Join(' ', command.Prepend(program));
         if (!HelpPages.TryGetValue(key, out ProgramResult? help))
         {

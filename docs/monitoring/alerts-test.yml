@@ -19,7 +19,7 @@ tests:
           - exp_labels: { severity: warning, server: n3 }
             exp_annotations:
               summary: n3 does not serve
-              description: It is out of the domain, or will be soon. Repair it, or have it replaced with 'nexaloak replace n3'.
+              description: It is out of the domain, or will be soon. Repair it, or have it replaced with 'nexaloak servers replace n3'.
       - { eval_time: 25m, alertname: NexaLoakNoLeader }
       - { eval_time: 25m, alertname: NexaLoakNeedsYou }
       - { eval_time: 1m, alertname: NexaLoakCertificateEnds }
@@ -29,7 +29,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: The domain's certificate expires soon
-              description: The fleet should have renewed it. 'nexaloak certificate' shows why it has not.
+              description: The fleet should have renewed it. 'nexaloak dns certificate' shows why it has not.
   - interval: 1m
     input_series:
       - { series: 'nexaloak_certificate_expiry_timestamp_seconds', values: "96100x10" }
@@ -42,7 +42,7 @@ tests:
           - exp_labels: { severity: critical }
             exp_annotations:
               summary: The domain's certificate expires soon
-              description: The fleet should have renewed it. 'nexaloak certificate' shows why it has not.
+              description: The fleet should have renewed it. 'nexaloak dns certificate' shows why it has not.
   - interval: 1m
     input_series: [{ series: 'nexaloak_leader_known{instance="n1"}', values: "1x5 0x10" }]
     alert_rule_test:

@@ -22,13 +22,13 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.server }} does not serve"
-          description: It is out of the domain, or will be soon. Repair it, or have it replaced with 'nexaloak replace {{ $labels.server }}'.
+          description: It is out of the domain, or will be soon. Repair it, or have it replaced with 'nexaloak servers replace {{ $labels.server }}'.
       - alert: NexaLoakServersBanned
         expr: max(nexaloak_servers{state="banned"}) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} servers are banned"
-          description: "'nexaloak ban list' says from where they can't be reached."
+          description: "'nexaloak bans list' says from where they can't be reached."
       - alert: NexaLoakDomainHeldBack
         expr: max(nexaloak_domain_frozen) == 1 or max(nexaloak_domain_failing) == 1
         for: 5m
@@ -41,14 +41,14 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The domain's certificate expires soon
-          description: The fleet should have renewed it. 'nexaloak certificate' shows why it has not.
+          description: The fleet should have renewed it. 'nexaloak dns certificate' shows why it has not.
       - alert: NexaLoakServerBusy
         expr: max by (server) (nexaloak_server_processor_ratio) > 0.95 or max by (server) (nexaloak_server_memory_ratio) > 0.95
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.server }} has no room left"
-          description: Add a server with 'nexaloak scale', or give this one more processors and memory.
+          description: Add a server with 'nexaloak servers scale', or give this one more processors and memory.
       - alert: NexaLoakDiskFull
         expr: min by (instance) (nexaloak_disk_free_bytes) < 256 * 1024 * 1024
         labels: { severity: critical }

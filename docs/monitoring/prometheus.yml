@@ -12,6 +12,6 @@ scrape_configs:
   - job_name: nexaloak
     # Any voter knows the whole fleet. Scrape two or more, so that one may be down.
     static_configs: [{ targets: ["127.0.0.1:7480"] }]
-    # Needed where api.open is false, and then over TLS: the token is made by 'nexaloak tokens add prometheus --scope read'.
+    # Needed where api.open is false, and then over TLS: the token is made by 'nexaloak admin tokens add prometheus --scope read'.
     # scheme: https
     # authorization: { credentials_file: /etc/prometheus/nexaloak.token }

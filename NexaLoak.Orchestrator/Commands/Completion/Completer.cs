@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Commands.Help;
 
 namespace NexaLoak.Orchestrator.Commands.Completion;
 
-/// <summary>Completes commands, options and enumerated values. Without a candidate, the scripts complete file names.</summary>
+/// <summary>Completes commands, options, values and names. Without a candidate, the scripts complete file names.</summary>
 internal static class Completer
 {
     /// <summary>The first argument by which the scripts ask for candidates. Installed scripts depend on it.</summary>
@@ -13,18 +13,31 @@ internal static class Completer
     /// <summary>The candidates for the last word, each followed by a tab and its description if it has one.</summary>
     /// <param name="root">The root command.</param>
     /// <param name="words">The words after <c>nexaloak</c>, up to the cursor. The last one may be empty.</param>
-    public static IEnumerable<string> Complete(Command root, string[] words)
+    /// <param name="listNames">As <see cref="FleetNames.ListAsync"/>.</param>
+    public static async Task<IEnumerable<string>> CompleteAsync(
+        Command root,
+        string[] words,
+        Func<string, string, ParseResult, Task<IEnumerable<string>>> listNames
+    )
     {
         // Bash splits --option=value into three words, and the other shells do not.
         string current = words is [.., var last and not "="] ? last : "";
         string[] before = [.. (words is [.., "="] ? words : words.SkipLast(1)).Where(word => word != "=")];
-        return Candidates(root, before is [HelpCommand.Name, .. var topic] ? topic : before, current)
+        (Command command, int position, Option? pending) = Walk(root, before is [HelpCommand.Name, .. var topic] ? topic : before);
+        string? kind = pending is null && !current.StartsWith('-') ? ArgumentAt(command, position)?.Name : null;
+        IEnumerable<string> names = kind is "USER" or "SERVER" ? await listNames(kind, current, TypedArguments.Parse(root, before)) : [];
+
+        // Bash inserts a candidate without quotes, and customers may choose their own names.
+        return Candidates(command, position, pending, current)
+            .Concat(names.Where(name => name.All(sign => char.IsLetterOrDigit(sign) || sign is '-' or '_' or '.' or '@' or '+')))
             .Where(candidate => candidate.StartsWith(current, StringComparison.Ordinal));
     }
 
-    private static IEnumerable<string> Candidates(Command root, string[] before, string current)
+    private static Argument? ArgumentAt(Command command, int position) =>
+        command.Arguments.ElementAtOrDefault(position) ?? command.Arguments.LastOrDefault(one => one.Arity.MaximumNumberOfValues > 1);
+
+    private static IEnumerable<string> Candidates(Command command, int position, Option? pending, string current)
     {
-        (Command command, int position, Option? pending) = Walk(root, before);
         if (pending is not null)
         {
             return ValuesOf(pending);
@@ -35,8 +48,7 @@ internal static class Completer
             return ValuesOf(assigned).Select(value => $"{name}={value}");
         }
 
-        Argument? argument = command.Arguments.ElementAtOrDefault(position)
-            ?? command.Arguments.LastOrDefault(one => one.Arity.MaximumNumberOfValues > 1);
+        Argument? argument = ArgumentAt(command, position);
         Command[] subcommands = position == 0 ? [.. command.VisibleSubcommands()] : [];
         return current.StartsWith('-') || (argument is null && subcommands.Length == 0)
             ? command.VisibleOptions().Select(Describe)

@@ -11,15 +11,11 @@ internal static class CommandGroups
     private static readonly (string Title, string[] Names)[] Groups =
     [
         ("Getting started", ["up", "demo", "status", "dashboard"]),
-        ("Users and VPN", ["users", "announce", "branding", "webhooks", "vpn", "certificate"]),
-        ("Servers", ["join-token", "join", "admit", "drain", "undrain", "remove", "upgrade"]),
-        ("Provisioning and autoscaling", ["clouds", "provision", "replace", "scale"]),
-        ("Networking and censorship", ["dns", "address", "countries", "ban", "probe", "containment", "relay", "entry", "edge", "mesh"]),
-        ("Monitoring and troubleshooting", ["doctor", "logs", "traffic", "speed", "alerts"]),
-        ("Security", ["secrets", "tokens", "audit"]),
-        ("Backup and recovery", ["snapshot", "confirm", "takeover", "recover", "rejoin"]),
-        ("Manual setup and testing", ["init", "install", "serve", "emulate"]),
-        ("Help", ["help", "completion"]),
+        ("Users and VPN", ["users", "announcements", "vpn"]),
+        ("Servers", ["servers", "clouds", "upgrade", "node"]),
+        ("Networking and censorship", ["dns", "bans", "mesh"]),
+        ("Monitoring and backups", ["doctor", "alerts", "backup"]),
+        ("Settings", ["admin", "secrets", "completion"]),
     ];
 
     /// <summary>The groups that have commands, in order.</summary>

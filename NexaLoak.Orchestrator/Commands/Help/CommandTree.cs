@@ -16,8 +16,12 @@ internal static class CommandTree
     public static IEnumerable<Command> Descendants(this Command command) =>
         command.VisibleSubcommands().SelectMany(one => one.Descendants().Prepend(one));
 
-    /// <summary>The visible subcommand of that name; <c>null</c> if there is none.</summary>
-    public static Command? Find(this Command command, string name) => command.VisibleSubcommands().FirstOrDefault(one => one.Name == name);
+    /// <summary>The subcommand of that name, even a hidden one; <c>null</c> if there is none.</summary>
+    public static Command? Find(this Command command, string name) => command.Subcommands.FirstOrDefault(one => one.Name == name);
+
+    /// <summary>The same for a path of names.</summary>
+    public static Command? Resolve(this Command command, IEnumerable<string> names) =>
+        names.Aggregate<string, Command?>(command, (parent, name) => parent?.Find(name));
 
     /// <summary>The visible options that the command accepts, including inherited ones such as <c>--help</c>.</summary>
     public static IEnumerable<Option> VisibleOptions(this Command command) =>

@@ -16,6 +16,9 @@ internal static class HelpCommand
             Arity = ArgumentArity.ZeroOrMore,
         };
         var command = new Command(Name, "Show a command's options and examples.") { topic };
+
+        // The last line of the root page names it.
+        command.Hidden = true;
         command.SetAction(
             (arguments, _) => CommandLine.RunAsync(arguments.RootCommandResult.Command, [.. arguments.GetValue(topic) ?? [], "--help"])
         );

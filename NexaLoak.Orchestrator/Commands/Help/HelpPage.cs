@@ -61,7 +61,15 @@ internal sealed class HelpPage : SynchronousCommandLineAction
         TextWriter output = configuration.Output;
         using var standard = new StringWriter();
         configuration.Output = standard;
+
+        // The parser cannot hide an option's alias.
+        (Option Option, string Name)[] released =
+        [
+            .. parsed.CommandResult.Command.Options.SelectMany(ReleasedSpellings.Of, (option, name) => (option, name)),
+        ];
+        Array.ForEach(released, alias => alias.Option.Aliases.Remove(alias.Name));
         _standard.Invoke(parsed);
+        Array.ForEach(released, alias => alias.Option.Aliases.Add(alias.Name));
         configuration.Output = output;
 
         string page = standard.ToString().ReplaceLineEndings("\n").TrimEnd() + "\n";

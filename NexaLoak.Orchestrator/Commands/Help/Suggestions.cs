@@ -11,45 +11,62 @@ internal static class Suggestions
     // The first meaning that exists below the current command wins. An empty one is that command itself.
     private static readonly (string[] Words, string[] Meanings)[] Synonyms =
     [
-        (["rm", "del", "delete", "remove", "revoke", "destroy"], ["remove", "delete"]),
-        (["ls", "list"], ["list", "status", ""]),
+        (["rm", "del", "delete", "remove", "destroy", "withdraw"], ["remove", "delete", "servers remove"]),
+        (["ls", "list"], ["list", "show", "status", ""]),
         (["show", "get", "info", "status"], ["show", "inspect", "status", "list", ""]),
-        (["add", "create", "new"], ["add", "set", "save", "up"]),
-        (["update", "edit", "set", "change", "modify"], ["edit", "set", "upgrade"]),
-        (["rotate"], ["renew", "set", "key rotate", "secrets set"]),
-        (["enable"], ["on", "start", "edit"]),
-        (["disable"], ["off", "stop", "edit"]),
+        (["add", "create", "new", "send", "now"], ["add", "set", "save", "up"]),
+        (["update", "edit", "set", "change", "modify"], ["edit", "set", "use", "upgrade"]),
+        (["rotate"], ["rotate-links", "set", "key rotate", "secrets set"]),
+        (["revoke"], ["rotate-links", "remove"]),
+        (["enable", "on", "unblock", "unban", "resume"], ["enable", "start", "undrain", "clear"]),
+        (["disable", "off", "stop", "block", "suspend", "pause"], ["disable", "stop", "drain"]),
         (["user", "client", "clients", "subscription"], ["users"]),
+        (["link", "links", "qr", "url", "subscription"], ["show", "users show"]),
+        (["search", "find", "online"], ["list"]),
         (["quota", "limit"], ["edit", "users edit"]),
-        (["backup", "backups"], ["snapshot", "save"]),
-        (["restore"], ["snapshot restore"]),
-        (["server", "servers", "node", "nodes", "health"], ["status"]),
+        (["nodes"], ["servers"]),
+        (["health"], ["status"]),
         (["setup", "deploy", "start"], ["up"]),
-        (["config", "xray", "v2ray"], ["vpn"]),
-        (["tls", "ssl"], ["certificate"]),
+        (["config", "xray", "v2ray"], ["vpn", "show"]),
+        (["domain", "domains"], ["dns"]),
+        (["tls", "ssl"], ["certificate", "dns certificate"]),
         (["check", "troubleshoot", "diagnose"], ["doctor"]),
-        (["stats", "usage"], ["traffic"]),
+        (["stats", "usage", "traffic"], ["usage", "traffic", "servers traffic"]),
         (["rollback"], ["upgrade"]),
         (["autoscale", "autoscaling"], ["clouds"]),
         (["peer", "peers"], ["guests", "mesh guests"]),
-        (["ui", "web", "panel"], ["dashboard"]),
+        (["ui", "web", "panel", "login"], ["dashboard"]),
     ];
+
+    // Guesses whose meaning is not below the current command.
+    private static readonly Dictionary<string, string> Elsewhere = new()
+    {
+        ["nexaloak version"] = "nexaloak --version",
+        ["nexaloak servers add"] = "nexaloak up",
+        ["nexaloak servers create"] = "nexaloak servers provision",
+        ["nexaloak servers join"] = "nexaloak node join",
+        ["nexaloak servers restart"] = "nexaloak vpn restart",
+        ["nexaloak node list"] = "nexaloak servers list",
+        ["nexaloak node logs"] = "nexaloak servers logs",
+    };
 
     /// <summary>The full name of the command that a word below <paramref name="parent"/> resembles; <c>null</c> for none.</summary>
     public static string? ForCommand(Command parent, string word)
     {
-        if (parent is RootCommand && word == "version")
+        if (Elsewhere.TryGetValue($"{parent.FullName()} {word}", out string? other))
         {
-            return "nexaloak --version";
+            return other;
         }
 
         Command? synonym = Synonyms
             .Where(entry => entry.Words.Contains(word, StringComparer.OrdinalIgnoreCase))
             .SelectMany(entry => entry.Meanings)
-            .Select(meaning => Resolve(parent, meaning))
-            .FirstOrDefault(command => command is not null && (command != parent || parent.Action is not null));
-        string? similar = Closest(word, parent.VisibleSubcommands().Select(command => command.Name));
-        return synonym?.FullName() ?? (similar is null ? null : $"{parent.FullName()} {similar}");
+            .Select(meaning => parent.Resolve(meaning.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
+            .FirstOrDefault(command => command is { Hidden: false } && (command != parent || parent.Action is not null));
+        return (synonym ?? Similar(parent.VisibleSubcommands()) ?? Similar(parent is RootCommand ? parent.Descendants() : []))?.FullName();
+
+        Command? Similar(IEnumerable<Command> commands) =>
+            Closest(word, commands.Select(command => command.Name)) is { } name ? commands.First(command => command.Name == name) : null;
     }
 
     /// <summary>The option of the command that a word resembles; <c>null</c> for none.</summary>
@@ -57,13 +74,10 @@ internal static class Suggestions
     {
         IEnumerable<string> names = command
             .VisibleOptions()
-            .SelectMany(option => option.Spellings())
+            .Select(option => option.Name)
             .Where(name => name.StartsWith("--", StringComparison.Ordinal));
         return Closest(word.Split('=')[0].TrimStart('-'), names.Select(name => name[2..])) is { } closest ? $"--{closest}" : null;
     }
-
-    private static Command? Resolve(Command parent, string path) =>
-        path.Split(' ', StringSplitOptions.RemoveEmptyEntries).Aggregate<string, Command?>(parent, (command, name) => command?.Find(name));
 
     private static string? Closest(string typed, IEnumerable<string> names)
     {

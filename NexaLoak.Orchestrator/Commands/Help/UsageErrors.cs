@@ -28,6 +28,11 @@ internal static class UsageErrors
             return $"{command.FullName()} would read '{flag}' as a value, not as a dry run, so nothing was done.";
         }
 
+        if (GuessedWords.In(parsed.CommandResult) is { } guess && Values(parsed).Contains(guess))
+        {
+            return $"'{guess.Value}' looks like a command, so nothing was done. If it is a name or a text, put '--' before it.";
+        }
+
         if (MistypedArgument(parsed) is { } mistyped)
         {
             return Unknown(command, mistyped);
@@ -51,7 +56,7 @@ internal static class UsageErrors
         // The parser's own message names a .NET type.
         if (
             parsed.Errors[0] is { SymbolResult: OptionResult { Tokens: [var value] } number } error
-            && error.Message.Contains("System.Int", StringComparison.Ordinal)
+            && ((string[])["System.Int", "System.UInt"]).Any(error.Message.Contains)
         )
         {
             return $"{number.Option.Name} needs a whole number, and got '{value.Value}'.";

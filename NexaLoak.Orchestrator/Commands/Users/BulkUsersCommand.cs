@@ -15,7 +15,7 @@ internal static class BulkUsersCommand
 {
     private const int NotConfirmed = 2;
 
-    private static readonly Argument<string[]> Names = new("NAME")
+    private static readonly Argument<string[]> Names = new("USER")
     {
         Description = "The users. Without names, give a filter or --all.",
         Arity = ArgumentArity.ZeroOrMore,
@@ -42,7 +42,13 @@ internal static class BulkUsersCommand
             Build("enable", "Enable the selected users.", "alice bob"),
             Build("disable", "Disable the selected users.", "--inactive 90d"),
             Build("reset", "Reset the used traffic of the selected users.", "--all"),
-            Build("renew", "Replace the links of the selected users.", "--exposed --days 7 --dry-run", UsersCommand.Days, Exposed),
+            Build(
+                "rotate-links",
+                "Replace the links of the selected users.",
+                "--exposed --grace-days 7 --dry-run",
+                UsersCommand.Days,
+                Exposed
+            ),
             Build("remove", "Remove the selected users.", "--state expired --dry-run"),
         }.WithExamples("nexaloak users bulk extend --state active --by 3d");
 
@@ -62,7 +68,13 @@ internal static class BulkUsersCommand
                 result.AddError("No users are selected. Give names, a filter such as --state expired, or --all.");
             }
         });
-        command.SetAction((arguments, cancellation) => RunAsync(verb == "remove" ? "delete" : verb, arguments, cancellation));
+        string action = verb switch
+        {
+            "remove" => "delete",
+            "rotate-links" => "renew",
+            _ => verb,
+        };
+        command.SetAction((arguments, cancellation) => RunAsync(action, arguments, cancellation));
         return command.WithExamples($"nexaloak users bulk {verb} {example}");
     }
 

@@ -7,7 +7,7 @@ using NexaLoak.Orchestrator.Processes;
 namespace NexaLoak.Orchestrator.Demo.Processes;
 
 /// <summary>
-/// One server of the demo: a <c>nexaloak serve</c> process and a VPN service, which is the node's own V2Ray where that is installed. When the process dies, whoever killed it, the VPN service
+/// One server of the demo: a <c>nexaloak node serve</c> process and a VPN service, which is the node's own V2Ray where that is installed. When the process dies, whoever killed it, the VPN service
 /// ends with it, as on a machine that crashes; a process that is merely suspended leaves its VPN service alone.
 /// </summary>
 internal sealed class DemoServer : IAsyncDisposable

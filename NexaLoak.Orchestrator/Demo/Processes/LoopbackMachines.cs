@@ -7,7 +7,7 @@ using NexaLoak.Orchestrator.Processes;
 namespace NexaLoak.Orchestrator.Demo.Processes;
 
 /// <summary>
-/// The servers that emulated providers rent out to a demo: an OpenSSH server each, on an address of its own of this machine. What <c>nexaloak join</c> writes there is a server of the demo.
+/// The servers that emulated providers rent out to a demo: an OpenSSH server each, on an address of its own of this machine. What <c>nexaloak node join</c> writes there is a server of the demo.
 /// </summary>
 /// <param name="launcher">Starts their processes.</param>
 /// <param name="fleetFolder">Folder of the fleet's files.</param>
@@ -30,7 +30,7 @@ internal sealed class LoopbackMachines(ChildLauncher launcher, string fleetFolde
         return new RunningMachine(door, folder, machine.Address, start, fleet);
     }
 
-    // Called as 'nexaloak join - --name NAME …'. A moment passes, as it does elsewhere.
+    // Called as 'nexaloak node join - --name NAME …'. A moment passes, as it does elsewhere.
     private string Program(string address, string folder) => $"""
         #!/bin/sh
         # Stands for the program that a package installs: the servers of a demo share one, and have a folder each.

@@ -82,7 +82,7 @@ internal sealed class Leaker : IScenario
                 cancellationToken,
                 ["containment", .. arguments, "--config", voter.Configuration]
             );
-            context.Fleet.Report(new NoteEvent($"'nexaloak containment {string.Join(' ', arguments)}' says:\n{text}"));
+            context.Fleet.Report(new NoteEvent($"'nexaloak bans containment {string.Join(' ', arguments)}' says:\n{text}"));
         }
     }
 

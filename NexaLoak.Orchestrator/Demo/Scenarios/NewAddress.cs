@@ -20,7 +20,7 @@ internal sealed class NewAddress : IScenario
         DemoServer leader = await context.LeaderAsync(cancellationToken);
         IReadOnlyList<DemoServer> known = context.Fleet.Servers;
         string story = await ScenarioContext.CommandAsync(cancellationToken, "provision", "--config", leader.Configuration);
-        context.Fleet.Report(new NoteEvent($"'nexaloak provision' ended with: {story.Split('\n')[^1].Trim()}"));
+        context.Fleet.Report(new NoteEvent($"'nexaloak servers provision' ended with: {story.Split('\n')[^1].Trim()}"));
         DemoServer server = await market.NextAsync(known, cancellationToken);
 
         string blocked = server.Address;

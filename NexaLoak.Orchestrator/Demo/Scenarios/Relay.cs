@@ -134,7 +134,7 @@ internal sealed class Relay : INetworkScenario
             Deadline, cancellationToken);
         fleet.Note(
             $"the router of {hidden.Name} now forwards its ports. "
-                + $"After 'nexaloak relay disconnect' users reach it at {direct}, and its relays are removed");
+                + $"After 'nexaloak servers relays disconnect' users reach it at {direct}, and its relays are removed");
     }
 
     private static async Task FreezeAsync(

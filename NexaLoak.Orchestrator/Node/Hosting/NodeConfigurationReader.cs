@@ -101,7 +101,7 @@ internal static class NodeConfigurationReader
         {
             throw root.Error(
                 "members", $"a fleet starts with 1 to {MostMembers} members, not {sections.Count}. List each once; "
-                    + "the others join later, with 'nexaloak join'.");
+                    + "the others join later, with 'nexaloak node join'.");
         }
 
         var members = new List<MemberConfiguration>(sections.Count);
@@ -126,7 +126,7 @@ internal static class NodeConfigurationReader
         return members.Count(member => !member.IsJoined) <= MostMembers
             ? members
             : throw root.Error("members",
-                $"a fleet starts with at most {MostMembers} members. The others join later, with 'nexaloak join'.");
+                $"a fleet starts with at most {MostMembers} members. The others join later, with 'nexaloak node join'.");
     }
 
     private static IPEndPoint ReadApi(SettingsSection section)

@@ -111,7 +111,7 @@ internal static partial class NodeHost
         catch (Exception error) when (error is CertificateException or ValidationException)
         {
             throw new OperatorException(
-                $"{configuration.File}, $.tls: {error.Message} Use the files that 'nexaloak init' created for this node.", error);
+                $"{configuration.File}, $.tls: {error.Message} Use the files that 'nexaloak node init' created for this node.", error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

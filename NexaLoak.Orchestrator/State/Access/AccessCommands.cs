@@ -33,7 +33,8 @@ internal static class AccessCommands
         return good.Count >= FleetLimits.Tokens
             ? Transition.Refused(fleet,
                 Message.Of("too_many_tokens",
-                    $"The fleet has {FleetLimits.Tokens:limit} tokens, which is the limit. Remove one with 'nexaloak tokens remove NAME'."))
+                    $"The fleet has {FleetLimits.Tokens:limit} tokens, which is the limit. Remove one with "
+                        + $"'nexaloak admin tokens remove NAME'."))
             : Transition.Accepted(fleet with { Access = fleet.Access with { Tokens = good.Add(token.Name, saved) } });
     }
 
@@ -46,5 +47,5 @@ internal static class AccessCommands
     public static Transition Remove(FleetData fleet, RemoveToken remove) => fleet.Access.Tokens.ContainsKey(remove.Name)
         ? Transition.Accepted(fleet with { Access = fleet.Access with { Tokens = fleet.Access.Tokens.Remove(remove.Name) } })
         : Transition.NotFound(fleet,
-            Message.Of("no_token", $"There is no token {FleetRules.ToText(remove.Name):name}. 'nexaloak tokens list' lists all."));
+            Message.Of("no_token", $"There is no token {FleetRules.ToText(remove.Name):name}. 'nexaloak admin tokens list' lists all."));
 }

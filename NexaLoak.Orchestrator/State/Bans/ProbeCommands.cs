@@ -24,7 +24,7 @@ internal static class ProbeCommands
         {
             return fleet.Bans.Probes.ContainsKey(admit.Name)
                 ? Transition.Accepted(fleet with { Bans = fleet.Bans with { Probes = fleet.Bans.Probes.Remove(admit.Name), Observers = fleet.Bans.Observers.Remove(ObserverOf(admit.Name)) } })
-                : Transition.NotFound(fleet, $"The fleet has no probe {FleetRules.ToText(admit.Name)}. 'nexaloak ban list' lists all.");
+                : Transition.NotFound(fleet, $"The fleet has no probe {FleetRules.ToText(admit.Name)}. 'nexaloak bans list' lists all.");
         }
 
         string? refusal = !FleetRules.IsName(admit.Name)

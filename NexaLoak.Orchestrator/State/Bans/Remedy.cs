@@ -9,7 +9,8 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 internal sealed record Remedy(Message Cause, string Name, Message Advice)
 {
     private const string AddServer =
-        "'nexaloak up HOST --domain DOMAIN' or 'nexaloak join-token' adds one, and 'nexaloak clouds FILE' lets the fleet do it.";
+        "'nexaloak up HOST --domain DOMAIN' or 'nexaloak servers join-token' adds one, and "
+            + "'nexaloak clouds set FILE' lets the fleet do it.";
 
     private static readonly Dictionary<BlockCause, Remedy> Table = new()
     {
@@ -17,7 +18,8 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             $"a blocked address"), "a new address",
                 Message.Of("advice_address",
                     $"Ask the server's host for a new IP address. If it replaces the old one, reboot the server, and the fleet follows; "
-                    + $"behind NAT, run 'nexaloak address set NAME=ADDRESS'. If it is an additional one, run 'nexaloak address spare "
+                    + $"behind NAT, run 'nexaloak servers address set NAME=ADDRESS'. If it is an additional one, run "
+                    + $"'nexaloak servers address spare "
                     + $"add NAME ADDRESS'. Or use a new server: {AddServer}"))
         {
             Bans = true,
@@ -34,7 +36,8 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             Message.Of("cause_freeze", $"connections stalled by DPI"),
             "a relay",
             Message.Of("advice_freeze",
-                $"Relay users through a server that they reach with 'nexaloak relay serve NAME', or use a server at another provider. "
+                $"Relay users through a server that they reach with 'nexaloak servers relays enable NAME', "
+                    + $"or use a server at another provider. "
                     + $"Users who have a Hysteria2 entry can try it meanwhile: apps do not leave a stalled entry by themselves.")
         )
         {
@@ -45,7 +48,7 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             Message.Of("cause_connection_limit", $"a limit on parallel connections"),
             "fewer connections",
             Message.Of("advice_connection_limit",
-                $"Have users update their subscriptions, which now use one connection: 'nexaloak announce TEXT'.")
+                $"Have users update their subscriptions, which now use one connection: 'nexaloak announcements add TEXT'.")
         )
         {
             Bans = true,
@@ -61,20 +64,21 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             Message.Of("advice_port",
                 $"Add an inbound on another port with 'nexaloak vpn set FILE'. Send users who have no working link their new ones: "
                     + $"their apps cannot update through the blocked port. Observers test only vpn.port, so change that on every server, "
-                    + $"or end this alert with 'nexaloak ban clear NAME'.")
+                    + $"or end this alert with 'nexaloak bans clear NAME'.")
         ),
         [BlockCause.Shutdown] = new(
             Message.Of("cause_shutdown", $"an internet shutdown"),
             "waiting",
             Message.Of("advice_shutdown",
-                $"Wait: no new server would help. If other foreign sites open there, set 'controls' with 'nexaloak ban observers FILE'.")
+                $"Wait: no new server would help. If other foreign sites open there, set 'controls' with "
+                    + $"'nexaloak bans observers set FILE'.")
         ),
         [BlockCause.Unknown] = new(
             Message.Of("cause_unknown", $"unknown"),
             "a manual test",
             Message.Of("advice_unknown",
                 $"No control target is known to work there. If other foreign sites open there, "
-                    + $"run 'nexaloak ban confirm NAME' for each server.")
+                    + $"run 'nexaloak bans confirm NAME' for each server.")
         ),
     };
 

@@ -82,7 +82,10 @@ internal static class SpareAddressCommands
     private static Transition Remove(FleetData fleet, FleetNode node, string address) =>
         fleet.Bans.Spares.GetValueOrDefault(address)?.Server == node.Name
             ? Transition.Accepted(fleet with { Bans = fleet.Bans.WithoutSpares(spare => spare.Address == address) })
-            : Transition.NotFound(fleet, $"{address} is not a spare address of {node.Name}. 'nexaloak address spare list' shows all.");
+            : Transition.NotFound(
+                fleet,
+                $"{address} is not a spare address of {node.Name}. 'nexaloak servers address spare list' shows all."
+            );
 
     private static Message? WhyNotAdd(FleetData fleet, FleetNode node, string address)
     {

@@ -47,7 +47,10 @@ internal static class ContainmentReview
                     "few_private_servers",
                     $"Leak containment needs {needed:needed} exit nodes as private servers, and the fleet has {servers:count}"
                 ),
-                Message.Of("add_private_servers", $"Add {needed - servers:count} with 'nexaloak provision' or 'nexaloak join-token'.")
+                Message.Of(
+                    "add_private_servers",
+                    $"Add {needed - servers:count} with 'nexaloak servers provision' or 'nexaloak servers join-token'."
+                )
             );
         }
 
@@ -57,7 +60,7 @@ internal static class ContainmentReview
             {
                 yield return NeedsYou(
                     Message.Of("no_public_server", $"{pool.Name:name} has no public server to publish"),
-                    Message.Of("remove_country_name", $"Run 'nexaloak countries remove {pool.Country:country}'.")
+                    Message.Of("remove_country_name", $"Run 'nexaloak dns countries remove {pool.Country:country}'.")
                 );
             }
         }
@@ -80,7 +83,8 @@ internal static class ContainmentReview
                 ),
                 Message.Of(
                     "hide_or_allow_domain",
-                    $"Run 'nexaloak vpn preset reality --target HOST', or accept that with 'nexaloak containment enable --allow-domain'."
+                    $"Run 'nexaloak vpn preset reality --target HOST', or accept that with "
+                        + $"'nexaloak bans containment enable --allow-domain'."
                 )
             )
             : null;
@@ -98,7 +102,7 @@ internal static class ContainmentReview
                 Message.Of("private_unobserved", $"No observer tests the private servers, so most of their bans go unnoticed"),
                 Message.Of(
                     "add_own_observer",
-                    $"Add a probe with 'nexaloak ban probe NAME', or set \"own\": true for a URL observer that you run yourself."
+                    $"Add a probe with 'nexaloak bans probes add NAME', or set \"own\": true for a URL observer that you run yourself."
                 )
             );
         }
@@ -130,7 +134,10 @@ internal static class ContainmentReview
 
         var doing = Message.Of("cleared_first", $"Cleared users are served first. Users who wait for an address: {users:count}.");
         var problem = Message.Of("users_wait", $"Some users wait for a private server");
-        var remedy = Message.Of("servers_shorten_wait", $"More servers shorten the wait. 'nexaloak containment suspects' lists the users.");
+        var remedy = Message.Of(
+            "servers_shorten_wait",
+            $"More servers shorten the wait. 'nexaloak bans containment suspects' lists the users."
+        );
 
         // Without a cloud provider, only the operator can add a server.
         long limitMs = fleet.Machines.Limits is null ? 0 : TimeSpan.MillisecondsPerHour;
@@ -140,7 +147,7 @@ internal static class ContainmentReview
                 Message.Of("addresses_used_up", $"The {perDay:count} new addresses of the last 24 hours are used up"),
                 0,
                 doing,
-                Message.Of("allow_more_addresses", $"Wait, or allow more with 'nexaloak containment enable --addresses-per-day N'.")
+                Message.Of("allow_more_addresses", $"Wait, or allow more with 'nexaloak bans containment enable --addresses-per-day N'.")
             )
             : new Wait(problem, view.StartOf(ObservedWaits.PrivateServer), doing, limitMs, remedy)
             {
@@ -173,7 +180,7 @@ internal static class ContainmentReview
                 Message.Of("private_spares", $"{Message.List(admitted):servers} cannot replace a lost voter"),
                 0,
                 Message.Of("private_gets_no_vote", $"A private server gets no vote, because that would publish its address."),
-                Message.Of("add_public_spare", $"Add a server, and run 'nexaloak admit' for it before users get its address.")
+                Message.Of("add_public_spare", $"Add a server, and run 'nexaloak servers admit' for it before users get its address.")
             );
         }
     }
@@ -189,7 +196,7 @@ internal static class ContainmentReview
                     "quarantine_server",
                     $"Their only private server is the quarantine server. If that is banned, it gets a new address at most once a week."
                 ),
-                Message.Of("see_suspects", $"'nexaloak containment suspects' shows the evidence.")
+                Message.Of("see_suspects", $"'nexaloak bans containment suspects' shows the evidence.")
             );
         }
     }

@@ -36,7 +36,8 @@ internal static class PoolCommands
 
     /// <summary>An operator gives a country up: its name is retired, and its servers stay.</summary>
     public static Transition Remove(FleetData fleet, RemovePool remove) => !fleet.Pools.Pools.TryGetValue(remove.Country, out Pool? pool)
-        ? Transition.NotFound(fleet, $"The fleet has no DNS name for {FleetRules.ToText(remove.Country)}. 'nexaloak countries' lists all.")
+        ? Transition.NotFound(fleet, $"The fleet has no DNS name for {FleetRules.ToText(remove.Country)}. "
+            + $"'nexaloak dns countries' lists all.")
         : Transition.Accepted(fleet with { Pools = fleet.Pools with { Pools = fleet.Pools.Pools.Remove(pool.Country) }, Names = Retire(fleet.Names, pool.Name) });
 
     /// <summary>Chooses a server for a user, and counts him there.</summary>

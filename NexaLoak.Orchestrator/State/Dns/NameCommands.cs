@@ -55,7 +55,7 @@ internal static class NameCommands
         if (fleet.Pools.Named(name) is { } pool)
         {
             return Transition.Refused(fleet,
-                $"{name} publishes the servers in {pool.Country}. Remove it with 'nexaloak countries remove {pool.Country}'.");
+                $"{name} publishes the servers in {pool.Country}. Remove it with 'nexaloak dns countries remove {pool.Country}'.");
         }
 
         if (name == fleet.Names.Primary)
@@ -98,7 +98,7 @@ internal static class NameCommands
 
         string? refusal = fleet.Names.Proxied == proxy.Name ? null
             : fleet.Names.Proxied.Length > 0
-                ? $"{fleet.Names.Proxied} is already the CDN name. Remove it first with 'nexaloak dns retire {fleet.Names.Proxied}'."
+                ? $"{fleet.Names.Proxied} is already the CDN name. Remove it first with 'nexaloak dns remove {fleet.Names.Proxied}'."
             : fleet.Names.IsKnown(proxy.Name) ? $"{proxy.Name} points directly to the servers. Choose a name that is not in use."
             : null;
         return refusal is not null ? Transition.Refused(fleet, refusal)
@@ -115,7 +115,7 @@ internal static class NameCommands
 
         FleetNames names = fleet.Names;
         string? refusal = names.Admin == set.Name ? null
-            : names.Admin.Length > 0 ? $"{names.Admin} is already the admin name. Remove it first with 'nexaloak dns retire {names.Admin}'."
+            : names.Admin.Length > 0 ? $"{names.Admin} is already the admin name. Remove it first with 'nexaloak dns remove {names.Admin}'."
             : names.IsKnown(set.Name) ? $"{set.Name} already points to the servers. Choose a name that is not in use."
             : names.Served.Contains(ParentOf(set.Name))
                 ? $"Exit nodes hold a certificate for all names directly below {ParentOf(set.Name)}. Choose a name elsewhere."
@@ -178,7 +178,7 @@ internal static class NameCommands
 
     private static string? WhyFull(FleetData fleet, string name) =>
         !fleet.Names.IsKnown(name) && fleet.CommonNames.Count() + fleet.Names.Retiring.Count >= FleetLimits.ServedNames
-            ? $"The fleet serves {FleetLimits.ServedNames} names, which is the limit. Remove an unused one with 'nexaloak dns retire'."
+            ? $"The fleet serves {FleetLimits.ServedNames} names, which is the limit. Remove an unused one with 'nexaloak dns remove'."
             : null;
 
     private static string? WhyReserved(FleetData fleet, string name) =>

@@ -38,7 +38,7 @@ internal static class NameFindings
             )
             : Message.Of(
                 "check_new_name",
-                $"Check 'nexaloak certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns retire' removes a wrong name."
+                $"Check 'nexaloak dns certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns remove' removes a wrong name."
             );
         Message problem = Message.Of(
             "names_pending",

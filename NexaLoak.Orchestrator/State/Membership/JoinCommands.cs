@@ -47,7 +47,7 @@ internal static class JoinCommands
     {
         if (!fleet.Membership.Offers.TryGetValue(Digits(join.SecretHash), out JoinOffer? offer))
         {
-            return Transition.Refused(fleet, "The join token is unknown. Create a new one with 'nexaloak join-token' on a voter.");
+            return Transition.Refused(fleet, "The join token is unknown. Create a new one with 'nexaloak servers join-token' on a voter.");
         }
 
         if (!offer.Key.IsEmpty)
@@ -112,7 +112,7 @@ internal static class JoinCommands
     private static string? WhyNotJoin(FleetData fleet, JoinOffer offer, JoinFleet join, string name, string address, long now) =>
         offer.ExpiresUnixMs < now
             ? $"The token expired at {Moment(offer.ExpiresUnixMs)}; the fleet's time is {Moment(now)}. "
-                + "Create a new one with 'nexaloak join-token'."
+                + "Create a new one with 'nexaloak servers join-token'."
         : offer.Address.Length > 0 && offer.Address != join.Address ? $"The token is for the server at {offer.Address}, and this one is at {join.Address}."
         : !FleetRules.IsAddress(join.Address) ? $"The fleet sees this server at {FleetRules.ToText(join.Address)}, which is not a public IPv4 address."
         : !FleetRules.IsName(name) ? $"A server's name must be 1 to {FleetLimits.NameLength} lower-case letters, digits and hyphens."
@@ -129,7 +129,7 @@ internal static class JoinCommands
 
     private static string WhyUsed(JoinOffer offer) =>
         $"The token was used at {Moment(offer.UsedUnixMs)} from {offer.UsedFrom}, by the server that is now {offer.Node}. A token is valid "
-            + "for one server: create a new one. If that was not your server, remove it with 'nexaloak remove --seized'.";
+            + "for one server: create a new one. If that was not your server, remove it with 'nexaloak servers remove --seized'.";
 
     private static string FreeName(FleetData fleet, ulong id)
     {

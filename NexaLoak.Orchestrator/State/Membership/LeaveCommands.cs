@@ -55,7 +55,7 @@ internal static class LeaveCommands
         {
             return Transition.Refused(fleet,
                 $"{node.Name} is the only voter, so it cannot be removed. "
-                    + "First add other servers, and make them voters with 'nexaloak admit'.");
+                    + "First add other servers, and make them voters with 'nexaloak servers admit'.");
         }
 
         if (!FleetRules.IsTime(remove.DueUnixMs))

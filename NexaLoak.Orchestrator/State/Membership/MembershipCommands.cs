@@ -126,7 +126,7 @@ internal static class MembershipCommands
     {
         if (!fleet.Nodes.TryGetValue(summon.Name, out FleetNode? node) || !fleet.Membership.Admissions.ContainsKey(summon.Name))
         {
-            return Transition.Refused(fleet, "Only an admitted server can become a voter. Run 'nexaloak admit' first.");
+            return Transition.Refused(fleet, "Only an admitted server can become a voter. Run 'nexaloak servers admit' first.");
         }
 
         return Transition.Accepted(fleet with

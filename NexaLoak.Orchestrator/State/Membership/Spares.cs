@@ -22,7 +22,7 @@ internal static class Spares
     public static IEnumerable<FleetNode> Of(FleetData fleet) =>
         fleet.Nodes.Values.Where(node => fleet.Server(node) is { Role: ServerRole.Exit, CanVote: true } && IsEligible(fleet, node));
 
-    /// <summary>The exit nodes that <c>nexaloak admit</c> would turn into spares, the best first.</summary>
+    /// <summary>The exit nodes that <c>nexaloak servers admit</c> would turn into spares, the best first.</summary>
     public static IEnumerable<FleetNode> Candidates(FleetData fleet)
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];

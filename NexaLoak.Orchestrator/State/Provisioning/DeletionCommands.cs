@@ -100,7 +100,7 @@ internal static class DeletionCommands
 
         if (decide.Decision == ServerDecision.Delete && fleet.NodeByAddress(server.Address) is { } node)
         {
-            return Transition.Refused(fleet, $"{node.Name} runs on this server. Run 'nexaloak remove {node.Name}' first.");
+            return Transition.Refused(fleet, $"{node.Name} runs on this server. Run 'nexaloak servers remove {node.Name}' first.");
         }
 
         UnknownServer decided = server with { Decision = decide.Decision, SinceUnixMs = origin.TimeUnixMs };

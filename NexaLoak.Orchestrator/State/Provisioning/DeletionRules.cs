@@ -33,7 +33,8 @@ internal static class DeletionRules
         return ArePaused(fleet, term)
                 ? "Automatic deletions are paused since a restore or recovery: 'nexaloak clouds allow-deletions' resumes them."
             : deletions.WithinHour(nowUnixMs).Count >= deletions.PerHour
-                ? $"limits.deletionsPerHour allows {deletions.PerHour} automatic deletions: wait, or raise it with 'nexaloak clouds FILE'."
+                ? $"limits.deletionsPerHour allows {deletions.PerHour} automatic deletions: wait, or raise it with "
+                    + $"'nexaloak clouds set FILE'."
             : null;
     }
 

@@ -17,12 +17,13 @@ internal static class MachineGates
         FleetMachines machines = fleet.Machines;
         if (machines.Limits is not { } limits)
         {
-            return "No cloud provider is configured. Add providers with 'nexaloak clouds FILE'.";
+            return "No cloud provider is configured. Add providers with 'nexaloak clouds set FILE'.";
         }
 
         if (fleet.FindServer(order.Replaces) is { RunsEngine: false })
         {
-            return $"{order.Replaces} is an entry server, and a provisioned one would be an exit. Use 'nexaloak join-token --entry'.";
+            return $"{order.Replaces} is an entry server, and a provisioned one would be an exit. Use "
+                + $"'nexaloak servers join-token --entry'.";
         }
 
         // What a server costs that is to be replaced ends with it.
@@ -49,5 +50,5 @@ internal static class MachineGates
     public static string Money(long cents) => (cents / 100m).ToString("0.00", CultureInfo.InvariantCulture);
 
     private static string Past(string what, string limit, int most) =>
-        string.Create(CultureInfo.InvariantCulture, $"{what}: limits.{limit} is {most}. To raise it, run 'nexaloak clouds FILE'.");
+        string.Create(CultureInfo.InvariantCulture, $"{what}: limits.{limit} is {most}. To raise it, run 'nexaloak clouds set FILE'.");
 }

@@ -60,7 +60,7 @@ internal static class MonthlyBudget
         if (limits.MonthlyIn(currency) is not { } limit)
         {
             return currency.Length > 0
-                ? $"limits.monthly has no limit for {currency}. Add one, and run 'nexaloak clouds FILE'."
+                ? $"limits.monthly has no limit for {currency}. Add one, and run 'nexaloak clouds set FILE'."
                 : "limits.monthly is set per currency, and this provider names none. Set 'currency' in its entry of the cloud config.";
         }
 
@@ -70,7 +70,7 @@ internal static class MonthlyBudget
         return total <= limit
             ? null
             : $"All managed servers would cost {Money(total, currency)} a month: limits.monthly is {Money(limit, currency)}. "
-                + "To raise it, run 'nexaloak clouds FILE'.";
+                + "To raise it, run 'nexaloak clouds set FILE'.";
     }
 
     /// <summary>An amount with its currency, if it has one.</summary>

@@ -29,7 +29,7 @@ internal static class RelayCommands
             fleet.Membership.Votes(node) ? $"{node.Name} is a voter, so it must be reachable by the other servers."
             : node.IsEntry ? $"{node.Name} is an entry server, so users must be able to connect to it."
             : fleet.Relays.Entries.Contains(node.Name)
-                ? $"{node.Name} is a relay for other servers. Run 'nexaloak relay stop {node.Name}' first."
+                ? $"{node.Name} is a relay for other servers. Run 'nexaloak servers relays disable {node.Name}' first."
             : wish.Through.Length > 0 && !FleetRules.IsAddress(wish.Through) ? "The relay's address is not an IPv4 address."
             : wish.Ports.Count > FleetLimits.RelayedPorts || !wish.Ports.All(FleetRules.IsPort)
                 ? $"A server can have at most {FleetLimits.RelayedPorts} additional relayed ports, each from 1 to 65535."

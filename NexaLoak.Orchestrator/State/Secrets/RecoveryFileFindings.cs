@@ -37,13 +37,13 @@ internal static class RecoveryFileFindings
                 Message.Of(
                     "save_recovery",
                     $"Copy recovery.pem from {server:server} to your own computer or a password manager. By default it is below "
-                        + $"~/.config/nexaloak/fleets. Then run 'nexaloak snapshot recovery-saved'."
+                        + $"~/.config/nexaloak/fleets. Then run 'nexaloak backup recovery-saved'."
                 ),
                 member is null || fleet.Server(fleet.Nodes[member]).IsDisconnected
                     ? Message.Of(
                         "replace_recovery",
-                        $"If the file is lost, create a key with 'nexaloak snapshot key backup.key', pass the output to "
-                            + $"'nexaloak snapshot schedule --key', and copy backup.key instead."
+                        $"If the file is lost, create a key with 'nexaloak backup key backup.key', pass the output to "
+                            + $"'nexaloak backup schedule --public-key', and copy backup.key instead."
                     )
                     : ""
             )

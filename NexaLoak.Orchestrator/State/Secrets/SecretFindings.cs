@@ -29,7 +29,7 @@ internal static class SecretFindings
                 Message.Join(
                     " ",
                     Remedy(fleet, holders),
-                    Message.Of("restore_for_secrets", $"If the key is lost, restore a backup with 'nexaloak snapshot restore'.")
+                    Message.Of("restore_for_secrets", $"If the key is lost, restore a backup with 'nexaloak backup restore'.")
                 )
             );
         }

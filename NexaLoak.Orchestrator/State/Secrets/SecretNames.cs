@@ -64,15 +64,15 @@ internal static class SecretNames
     public static string CommandFor(string name) => name switch
     {
         AdminPath => $"nexaloak secrets remove {name} && nexaloak dns admin NAME",
-        Clouds => "nexaloak clouds FILE",
-        Observers => "nexaloak ban observers FILE",
+        Clouds => "nexaloak clouds set FILE",
+        Observers => "nexaloak bans observers set FILE",
         Alerts => "nexaloak alerts set FILE",
-        Backup => "nexaloak snapshot schedule",
-        Acme => "nexaloak certificate get --agree",
-        RecoverySaved => "nexaloak snapshot recovery-saved",
+        Backup => "nexaloak backup schedule",
+        Acme => "nexaloak dns certificate enable --agree",
+        RecoverySaved => "nexaloak backup recovery-saved",
         ManageApi => "nexaloak mesh manage FILE",
         _ when IsPanelKey(name) => $"nexaloak secrets remove {name}",
-        _ when name.StartsWith("webhook-", StringComparison.Ordinal) => "nexaloak webhooks set",
+        _ when name.StartsWith("webhook-", StringComparison.Ordinal) => "nexaloak admin webhooks set",
         _ => $"nexaloak secrets set {name}",
     };
 }

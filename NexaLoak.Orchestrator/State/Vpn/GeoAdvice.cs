@@ -7,7 +7,7 @@ internal static class GeoAdvice
 {
     /// <summary>How to give the files to a restored fleet.</summary>
     public const string Supply =
-        "run 'nexaloak vpn show --operator > service.json' and 'nexaloak vpn set service.json' in a directory with these files.";
+        "run 'nexaloak vpn show --template > service.json' and 'nexaloak vpn set service.json' in a directory with these files.";
 
     /// <summary>What a backup of a state lacks; <c>null</c> for nothing.</summary>
     public static string? MissingFromBackup(FleetData fleet) =>

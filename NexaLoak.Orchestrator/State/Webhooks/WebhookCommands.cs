@@ -19,7 +19,10 @@ internal static class WebhookCommands
         {
             secret.KeyNumber = fleet.Secrets.KeyNumber;
             return known is null
-                ? Transition.NotFound(fleet, $"There is no webhook {FleetRules.ToText(set.Name)}. 'nexaloak webhooks list' shows all.")
+                ? Transition.NotFound(
+                    fleet,
+                    $"There is no webhook {FleetRules.ToText(set.Name)}. 'nexaloak admin webhooks list' shows all."
+                )
                 : Transition.Accepted(SecretCommands.Set(fleet, secret, origin).Fleet with { Webhooks = fleet.Webhooks.Remove(set.Name) });
         }
 

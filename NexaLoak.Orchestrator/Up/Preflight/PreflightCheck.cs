@@ -189,7 +189,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         if (servers.FirstOrDefault(server => server.IsNew && server.Facts.One("architecture") != architecture) is { Facts: var other })
         {
             throw new OperatorException(
-                $"{file} is for {architecture}, and {other.Host} is {other.One("architecture")}. Name another file with --engine."
+                $"{file} is for {architecture}, and {other.Host} is {other.One("architecture")}. Name another with --engine-file."
             );
         }
     }

@@ -15,7 +15,7 @@ internal static class PublicAddress
         ?? throw new OperatorException(
             $"No public IPv4 address of {server.Host} is known. "
                 + (server.IsLocal || server.GivenAddress is not null ? "Name it with --address. " : "Name the server by that address. ")
-                + "If it has none, add it later with 'nexaloak join --behind-nat'."
+                + "If it has none, add it later with 'nexaloak node join --behind-nat'."
         );
 
     /// <summary>The address that the fleet has for a member, and the one that it should have.</summary>

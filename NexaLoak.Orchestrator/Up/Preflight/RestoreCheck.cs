@@ -58,7 +58,7 @@ internal static class RestoreCheck
             string remedy =
                 status.Picture?.Fresh == true
                     ? "To add servers to it, leave out --restore."
-                    : "Run 'nexaloak recover' there instead, which keeps its newer state.";
+                    : "Run 'nexaloak node recover' there instead, which keeps its newer state.";
             throw new OperatorException(
                 $"The voter {status.Node} is still running, so a restore would create a second fleet. {remedy} "
                     + "To abandon the old voters, name only empty servers, and a new directory with --out."

@@ -50,7 +50,7 @@ internal static class ServerPlanner
                 { Api.Length: 0 } unreported => new PlannedServer(server, unreported.Name, address) { IsHalfJoined = true },
                 var lost => throw new OperatorException(
                     $"The fleet lists {server.Host} as {lost.Name}, but the server has no node. If you have reinstalled it, "
-                        + $"run 'nexaloak remove {lost.Name} --wait 0', and then this command again. "
+                        + $"run 'nexaloak servers remove {lost.Name} --delay 0', and then this command again. "
                         + $"If {lost.Name} has moved, name it by its new address too."
                 ),
             };
@@ -93,7 +93,7 @@ internal static class ServerPlanner
                 ? $"{same.Host} and {server.Host} are the same machine. Name each server once."
             : first < index
                 ? $"{servers[first].Host} and {server.Host} share the address {addresses[index]}. Each server needs its own: "
-                    + "leave one out, and add it later with 'nexaloak join --behind-nat'."
+                    + "leave one out, and add it later with 'nexaloak node join --behind-nat'."
             : null;
     }
 

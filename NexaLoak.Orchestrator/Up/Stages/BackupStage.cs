@@ -58,8 +58,8 @@ internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgres
 
         return key is not null
             ? $"Copy {file} and a backup to a safe place. Together they rebuild the fleet after any loss, with 'nexaloak up --restore'."
-                + (local is null ? "" : " The status reminds you until you run 'nexaloak snapshot recovery-saved'.")
-            : $"Warning: {file} does not open the fleet's backups, which are encrypted for a key from 'nexaloak snapshot key'. "
+                + (local is null ? "" : " The status reminds you until you run 'nexaloak backup recovery-saved'.")
+            : $"Warning: {file} does not open the fleet's backups, which are encrypted for a key from 'nexaloak backup key'. "
                 + "Run this command again with --recovery-file and that key's file. If it is lost, create and schedule a new one.";
     }
 
@@ -70,6 +70,6 @@ internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgres
         new RecoveryFile(Authority: null, [key.ExportPkcs8PrivateKeyPem()]).AddTo(directory);
         string[] command = ["snapshot", "schedule", "--key", BackupFile.WriteKey(key.ExportSubjectPublicKeyInfo())];
         await voter.ChangeAsync("schedule backups", command, cancellationToken);
-        progress.Detail("each voter keeps daily backups; to store them elsewhere too, run 'nexaloak snapshot schedule --upload URL'");
+        progress.Detail("each voter keeps daily backups; to store them elsewhere too, run 'nexaloak backup schedule --upload URL'");
     }
 }

@@ -103,7 +103,7 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
             }
             catch (OperatorException error) when (status.Problems?.Any(problem => problem.Code == FindingCodes.VoterLost) is true)
             {
-                throw new OperatorException($"{error.Message} If the voter stays down, first run 'nexaloak takeover'.", error);
+                throw new OperatorException($"{error.Message} If the voter stays down, first run 'nexaloak node takeover'.", error);
             }
 
             // A node restarts at its new address.

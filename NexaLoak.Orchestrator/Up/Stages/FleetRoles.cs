@@ -31,9 +31,9 @@ internal static class FleetRoles
         {
             null => "",
             var lost when IsLostStandby(lost) =>
-                $" The standby {lost.Id} does not answer: start it, or run 'nexaloak remove {lost.Id} --wait 0' if it is gone.",
+                $" The standby {lost.Id} does not answer: start it, or run 'nexaloak servers remove {lost.Id} --delay 0' if it is gone.",
             var copy =>
-                $" Standby: {copy.Id}. If the voter is lost, the standby keeps serving, and 'nexaloak takeover' makes it the voter.",
+                $" Standby: {copy.Id}. If the voter is lost, the standby keeps serving, and 'nexaloak node takeover' makes it the voter.",
         };
         string advice =
             voters.Length >= VoterStage.FaultTolerant ? ""

@@ -40,12 +40,12 @@ internal static class ObserverOffer
         JsonNode secrets = await voter.AskJsonAsync(["secrets", "list"], cancellationToken);
         if (secrets.AsArray().Any(secret => (string?)secret!["name"] == SecretNames.Observers))
         {
-            progress.Line("The fleet keeps its observer config. 'nexaloak ban observers' shows or replaces it.");
+            progress.Line("The fleet keeps its observer config. 'nexaloak bans observers' shows or replaces it.");
         }
         else if (ConfigFor(request.Observe ?? await AskAsync(progress, cancellationToken)) is { } config)
         {
             await voter.SetObserversAsync(config, cancellationToken);
-            progress.Line("Globalping now tests the servers from those countries. 'nexaloak ban observers' shows its state.");
+            progress.Line("Globalping now tests the servers from those countries. 'nexaloak bans observers' shows its state.");
         }
     }
 
@@ -53,7 +53,9 @@ internal static class ObserverOffer
     {
         progress.Line("The fleet has no observer, so it cannot see most blocks. Globalping can test the servers from your users' country.");
         progress.Line(Disclosure);
-        progress.Line("To use it, run this command again with --observe COUNTRY. Your own probe discloses nothing: 'nexaloak ban probe'.");
+        progress.Line(
+            "To use it, run this command again with --observe COUNTRY. Your own probe discloses nothing: 'nexaloak bans probes add'."
+        );
         while (!Console.IsInputRedirected && !Console.IsOutputRedirected)
         {
             await Console.Error.WriteAsync("To use Globalping now, type the country's code, such as IR. Otherwise press Enter: ");

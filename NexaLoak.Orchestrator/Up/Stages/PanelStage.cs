@@ -98,7 +98,7 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
         {
             throw new OperatorException(
                 $"The fleet failed the test of {Words.List(failed)}, so {Kind} serves again. "
-                    + $"'nexaloak logs {Server}' shows the engine's errors."
+                    + $"'nexaloak servers logs {Server}' shows the engine's errors."
             );
         }
 

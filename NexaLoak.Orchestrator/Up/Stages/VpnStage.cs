@@ -35,7 +35,7 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         {
             if ((plan.Request.Engine ?? plan.Request.Preset) is not null)
             {
-                progress.Detail("--engine and --preset apply to a new fleet only: use 'nexaloak vpn engine' or 'nexaloak vpn preset'");
+                progress.Detail("--engine-file and --preset are for a new fleet: use 'nexaloak vpn engine' or 'nexaloak vpn preset'");
             }
 
             await SupplyAsync(engine, [.. newServers], cancellationToken);
@@ -97,7 +97,7 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
             }
             catch (OperatorException error) when (error.Error != ApiError.Unavailable)
             {
-                throw new OperatorException($"{error.Message} You can name the engine's zip with --engine.", error);
+                throw new OperatorException($"{error.Message} You can name the engine's zip with --engine-file.", error);
             }
         }
 
@@ -139,7 +139,7 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
             if (!plan.Request.AllowsV2Ray)
             {
                 throw new OperatorException(
-                    $"{error.Message} Name Xray's zip with --engine"
+                    $"{error.Message} Name Xray's zip with --engine-file"
                         + (plan.Panel is null ? ", or add --allow-v2ray to use V2Ray, which has no REALITY." : "."),
                     error
                 );
@@ -172,7 +172,7 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         catch (OperatorException error) when (error.Error != ApiError.Unavailable)
         {
             throw new OperatorException(
-                $"{error.Message} If apt has no v2ray, use Xray's zip: with --engine, or 'nexaloak vpn engine install FILE'.",
+                $"{error.Message} If apt has no v2ray, use Xray's zip: with --engine-file, or 'nexaloak vpn engine install FILE'.",
                 error
             );
         }

@@ -32,7 +32,7 @@ public sealed class RecoverTests
         string text = string.Join('\n', plan.Output);
         Assert.That(plan.ExitCode, Is.EqualTo(2));
         Assert.That(text, Does.Contain("(1 2 3)").And.Contain("WHAT MAY BE LOST").And.Contain("THE OTHER NODES").And.Contain("Nothing was changed."));
-        Assert.That(text, Does.Contain("nexaloak join-token"));
+        Assert.That(text, Does.Contain("nexaloak servers join-token"));
         Assert.That(samePlan.Output, Is.EqualTo(plan.Output));
         recovery.Require();
         Assert.That(recovery.Text, Does.Contain("WHAT MAY BE LOST").And.Contain("Done: n1 is now the only member."));

@@ -43,7 +43,7 @@ public sealed class RestoredNodeTests : IDisposable
         string advice = string.Join('\n', RestoreAdvice.Of(backup, directory, [.. restored.Membership.Unconfirmed], awaitsFinish: false));
         Assert.That(restored.Users.Users.Keys, Is.EqualTo(backup.Fleet.Users.Users.Keys).And.Not.Empty);
         Assert.That(restored.Membership.Revocations.IsEmpty, Is.EqualTo(!isKept));
-        Assert.That(advice, Does.Contain("n4").And.Contain("nexaloak confirm"));
+        Assert.That(advice, Does.Contain("n4").And.Contain("nexaloak servers confirm"));
         Assert.That(advice.Contains("They trust another CA", StringComparison.Ordinal), Is.EqualTo(!isKept));
     }
 

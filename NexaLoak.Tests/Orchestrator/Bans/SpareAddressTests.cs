@@ -79,7 +79,7 @@ internal sealed class SpareAddressTests
         Assert.That((BanAndMove("n1"), BanAndMove("n1"), BanAndMove("n1")), Is.EqualTo(("10.9.0.1", Near, Near)));
         Assert.That(Fleet.Bans.MainAddressOf(Fleet.Nodes["n1"]), Is.EqualTo("10.0.0.1"));
         Assert.That(SpareAddressFindings.RecentMoves(Fleet, Later).Single().Text, Does.EndWith("has 0 left."));
-        Assert.That(BanFindings.Of(Fleet, Later).Single().You, Does.Contain("'nexaloak address spare add NAME ADDRESS'"));
+        Assert.That(BanFindings.Of(Fleet, Later).Single().You, Does.Contain("'nexaloak servers address spare add NAME ADDRESS'"));
         Assert.That(Story.Of(Fleet, 3).Select(episode => episode.EndedUnixMs != 0), Is.EqualTo([false, true, true]));
     }
 

@@ -88,7 +88,7 @@ public sealed class CertificateTests
     {
         var secrets = new FakeSecrets();
         using CertificateService service = CreateService(secrets, "vpn.example.com");
-        Assert.That(CertificatesV1.Describe(service.Describe()), Does.Contain("nexaloak certificate get"));
+        Assert.That(CertificatesV1.Describe(service.Describe()), Does.Contain("nexaloak dns certificate enable"));
 
         string answer = CertificatesV1.Describe(await service.BeginAsync(_directory, "admin@example.com", "alice", default));
 

@@ -1,3 +1,4 @@
+using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Completion;
 using NUnit.Framework;
 
@@ -9,7 +10,11 @@ public sealed class CompletionTests
 {
     [TestCase("us", "users")]
     [TestCase("data", "")]
-    [TestCase("users re", "rename renew reset remove")]
+    [TestCase("users re", "rename reset remove")]
+    [TestCase("users extend a", "anna a.b@example.com")]
+    [TestCase("users bulk disable ben an", "anna")]
+    [TestCase("servers remove --seized ", "n1")]
+    [TestCase("drain ", "n1")]
     [TestCase("help mesh guests m", "move")]
     [TestCase("users add alice --q", "--quota --qr")]
     [TestCase("users show alice ", "--qr --config --json --help")]
@@ -25,7 +30,10 @@ public sealed class CompletionTests
     public void The_last_word_is_completed(string line, string expected) =>
         Assert.That(
             InProcessCli.Parse([], _ =>
-                string.Join(' ', Completer.Complete(InProcessCli.Root, line.Split(' ')).Select(one => one.Split('\t')[0]))
+                string.Join(
+                    ' ',
+                    Completer.CompleteAsync(InProcessCli.Root, line.Split(' '), ListAsync).Result.Select(one => one.Split('\t')[0])
+                )
             ),
             Is.EqualTo(expected)
         );
@@ -46,6 +54,9 @@ public sealed class CompletionTests
         ProgramResult result = await ProgramRun.RunCommandAsync(["bash", "-c", Script, "bash", .. ProgramRun.Nexaloak]);
 
         Assert.That(result.Errors, Is.Empty);
-        Assert.That(result.Output, Is.EqualTo((string[])["rename renew reset remove", "complete -o default -F _nexaloak nexaloak"]));
+        Assert.That(result.Output, Is.EqualTo((string[])["rename reset remove", "complete -o default -F _nexaloak nexaloak"]));
     }
+
+    private static Task<IEnumerable<string>> ListAsync(string kind, string prefix, ParseResult arguments) =>
+        Task.FromResult<IEnumerable<string>>(kind == "USER" ? ["anna", "a.b@example.com", "a$(reboot)", "a b", "ben"] : ["n1"]);
 }

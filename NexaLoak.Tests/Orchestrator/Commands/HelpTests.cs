@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Commands.Help;
 using NUnit.Framework;
 
@@ -7,7 +6,7 @@ namespace NexaLoak.Tests.Orchestrator.Commands;
 
 /// <summary>The grouped root help, and the examples of every command.</summary>
 [Parallelizable]
-public sealed partial class HelpTests
+public sealed class HelpTests
 {
     [Test]
     public void Every_top_level_command_is_in_a_group() =>
@@ -30,6 +29,7 @@ public sealed partial class HelpTests
             .Select(line => line[2..].Split(' ')[0]);
 
         Assert.That(listed, Is.EquivalentTo(InProcessCli.Root.VisibleSubcommands().Select(command => command.Name)));
+        Assert.That(listed.Count(), Is.AtMost(20));
         Assert.That(page, Has.Some.Contain("nexaloak up ").And.Some.EndWith("nexaloak demo").And.Some.EqualTo(" Getting started"));
     }
 
@@ -48,7 +48,7 @@ public sealed partial class HelpTests
             string[] expected = command.Action is null ? [.. command.Descendants().Select(one => one.FullName())] : [command.FullName()];
             foreach (string example in examples)
             {
-                string[] arguments = ArgumentsOf(example);
+                string[] arguments = InProcessCli.ArgumentsOf(example);
                 Assert.That(InProcessCli.Parse(arguments, UsageErrors.Find), Is.Null, example);
                 Assert.That(
                     expected,
@@ -80,6 +80,16 @@ public sealed partial class HelpTests
             Is.EqualTo(value)
         );
 
+    [Test]
+    public void An_option_takes_the_same_kind_of_value_in_every_command() =>
+        Assert.That(
+            from option in InProcessCli.Root.Descendants().SelectMany(command => command.VisibleOptions())
+            group (option.TakesValue(), option.HelpName is "FILE" or "DIR") by option.Name into kinds
+            where kinds.Distinct().Count() > 1
+            select kinds.Key,
+            Is.Empty
+        );
+
     [TestCase(2)]
     [TestCase(0, "help")]
     public async Task The_program_shows_the_root_page(int exitCode, params string[] arguments)
@@ -89,19 +99,4 @@ public sealed partial class HelpTests
         Assert.That(result.Output, Does.Contain("First step:").And.Contain("Commands:"));
         Assert.That((result.ExitCode, result.Errors.Count), Is.EqualTo((exitCode, 0)));
     }
-
-    // The words after "nexaloak", up to the first shell operator.
-    private static string[] ArgumentsOf(string example) =>
-        [
-            .. ShellWord()
-                .Matches(example)
-                .Select(word => word.Value)
-                .SkipWhile(word => word != "nexaloak")
-                .Skip(1)
-                .TakeWhile(word => word[0] is not ('<' or '>' or '|' or '&' or '#'))
-                .Select(word => word.Trim('\'', '"')),
-        ];
-
-    [GeneratedRegex("""'[^']*'|"[^"]*"|\S+""")]
-    private static partial Regex ShellWord();
 }

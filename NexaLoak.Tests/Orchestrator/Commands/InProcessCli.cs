@@ -1,10 +1,11 @@
 using System.CommandLine;
+using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Commands;
 
 namespace NexaLoak.Tests.Orchestrator.Commands;
 
 /// <summary>The command tree in the test process. Commands share static options, so one test at a time parses it.</summary>
-internal static class InProcessCli
+internal static partial class InProcessCli
 {
     private static readonly Lock Parsing = new();
 
@@ -28,4 +29,19 @@ internal static class InProcessCli
             string text = output.ToString().Replace(Root.Name, "nexaloak", StringComparison.Ordinal);
             return new ProgramResult(code, text.Split(Environment.NewLine), [errors.ToString()]);
         });
+
+    /// <summary>The words of a shell line after "nexaloak", up to the first shell operator.</summary>
+    public static string[] ArgumentsOf(string example) =>
+        [
+            .. ShellWord()
+                .Matches(example)
+                .Select(word => word.Value)
+                .SkipWhile(word => word != "nexaloak")
+                .Skip(1)
+                .TakeWhile(word => word[0] is not ('<' or '>' or '|' or '&' or '#'))
+                .Select(word => word.Trim('\'', '"')),
+        ];
+
+    [GeneratedRegex("""'[^']*'|"[^"]*"|\S+""")]
+    private static partial Regex ShellWord();
 }

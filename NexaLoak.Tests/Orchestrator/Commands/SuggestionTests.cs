@@ -9,17 +9,19 @@ public sealed class SuggestionTests
 {
     [TestCase("stauts", "nexaloak status")]
     [TestCase("STATUS", "nexaloak status")]
-    [TestCase("cert get", "nexaloak certificate")]
+    [TestCase("cert get", "nexaloak dns certificate")]
     [TestCase("user add alice", "nexaloak users")]
-    [TestCase("backup", "nexaloak snapshot")]
-    [TestCase("backup --help", "nexaloak snapshot")]
-    [TestCase("restore", "nexaloak snapshot restore")]
+    [TestCase("backups", "nexaloak backup")]
+    [TestCase("backups --help", "nexaloak backup")]
+    [TestCase("restore", "nexaloak backup restore")]
     [TestCase("version", "nexaloak --version")]
-    [TestCase("rm n4", "nexaloak remove")]
+    [TestCase("rm n4", "nexaloak servers remove")]
     [TestCase("users delete alice", "nexaloak users remove")]
     [TestCase("users ad alice", "nexaloak users add")]
     [TestCase("users ls", "nexaloak users list")]
-    [TestCase("countries list", "nexaloak countries")]
+    [TestCase("dns countries ls", "nexaloak dns countries list")]
+    [TestCase("servers add 203.0.113.9", "nexaloak up")]
+    [TestCase("users block anna", "nexaloak users disable")]
     [TestCase("mesh peers", "nexaloak mesh guests")]
     [TestCase("clouds resum", "nexaloak clouds resume")]
     [TestCase("clouds rm hetzner/1", "nexaloak clouds delete")]
@@ -42,8 +44,8 @@ public sealed class SuggestionTests
     public void A_word_that_resembles_nothing_visible_gets_none(string line) =>
         Assert.That(ErrorOf(line), Does.Contain("is not a command or option").And.Not.Contain("Did you mean"));
 
-    [TestCase("users add alice bob", "'bob' is one argument too many: nexaloak users add takes one NAME. Run the command once for each")]
-    [TestCase("users remove alice bob carol", "'bob' is one argument too many: nexaloak users remove takes one NAME.")]
+    [TestCase("users add alice bob", "'bob' is one argument too many: nexaloak users add takes one USER. Run the command once for each")]
+    [TestCase("users remove alice bob carol", "'bob' is one argument too many: nexaloak users remove takes one USER.")]
     [TestCase("mesh path n1 n2 n3", "'n3' is one argument too many: nexaloak mesh path takes FROM TO.")]
     [TestCase("users add --frobnicate alice", "'--frobnicate' is not a command or option of nexaloak users add.")]
     public void An_extra_argument_is_explained(string line, string error) =>
@@ -54,7 +56,21 @@ public sealed class SuggestionTests
     public void A_mistyped_number_is_explained(string line) =>
         Assert.That(ErrorOf(line), Does.Contain("needs a whole number, and got '1O'."));
 
+    [TestCase("announce list")]
+    [TestCase("announce remove 3")]
+    [TestCase("announcements add Help")]
+    [TestCase("ban probe list")]
     [TestCase("users add list")]
+    [TestCase("users rename anna show")]
+    [TestCase("admin tokens add help")]
+    [TestCase("snapshot key show")]
+    [TestCase("mesh send list")]
+    public void A_guessed_verb_creates_nothing(string line) => Assert.That(ErrorOf(line), Does.Contain("looks like a command"));
+
+    [TestCase("users add -- list")]
+    [TestCase("users show list")]
+    [TestCase("announce Show your receipt")]
+    [TestCase("dns countries set ls")]
     [TestCase("users add alice --note --quot")]
     [TestCase("announce -- --hour")]
     [TestCase("mesh cost n2 -1")]

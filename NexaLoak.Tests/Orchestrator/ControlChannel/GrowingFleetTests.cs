@@ -18,7 +18,7 @@ public sealed class GrowingFleetTests
         await fleet.AddAsync(2);
         await fleet.AddAsync(3);
         NodeStatus alone = (await fleet.StatusAsync(1))!;
-        Assert.That(alone.Verdict!.You, Does.Contain("nexaloak admit n2 n3"));
+        Assert.That(alone.Verdict!.You, Does.Contain("nexaloak servers admit n2 n3"));
 
         ProgramResult admitted = await ProgramRun.RunAsync("admit", "n2", "n3", "--authority", fleet.Authority);
         admitted.Require();
@@ -68,7 +68,7 @@ public sealed class GrowingFleetTests
             Does.Contain($"The token was used at ").And.Contain($"from {fleet.AddressOf(2)}, by the server that is now exit"));
         Assert.That(string.Concat(again.Errors), Does.Contain("this server is or was a member of a fleet"));
         await Eventually.HoldsAsync(
-            async () => (await fleet.StatusAsync(1))!.Verdict!.You.Contains($"If the server at {fleet.AddressOf(2)} is not yours, run 'nexaloak remove exit --seized'", StringComparison.Ordinal),
+            async () => (await fleet.StatusAsync(1))!.Verdict!.You.Contains($"If the server at {fleet.AddressOf(2)} is not yours, run 'nexaloak servers remove exit --seized'", StringComparison.Ordinal),
             "the fleet raises the alarm");
     }
 

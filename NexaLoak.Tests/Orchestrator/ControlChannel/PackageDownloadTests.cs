@@ -28,7 +28,7 @@ internal sealed class PackageDownloadTests
 
         string[] steps = ((string)offer.Json["command"]!).Split(" && ");
         string download = steps.Single(step => step.StartsWith("curl ", StringComparison.Ordinal));
-        Assert.That(steps[^1], Is.EqualTo($"nexaloak join {offer.Json["token"]}"));
+        Assert.That(steps[^1], Is.EqualTo($"nexaloak node join {offer.Json["token"]}"));
         Assert.That(
             (await RunAsync(Regex.Replace(download, @"sha256//\S+", $"sha256//{new string('A', 43)}="))).ErrorText,
             Does.Contain("pinned")

@@ -23,7 +23,7 @@ public sealed class RestoredFleetTests
         await fleet.CommandAsync(1, "tokens", "add", "old");
 
         ProgramResult early = await ProgramRun.RunAsync("snapshot", "save", backup, "--config", fleet.FolderOf(1));
-        Assert.That(string.Concat(early.Errors), Does.Contain("nexaloak snapshot key"), "nobody has said for whom");
+        Assert.That(string.Concat(early.Errors), Does.Contain("nexaloak backup key"), "nobody has said for whom");
         string publicKey = await RunAsync("snapshot", "key", key);
         string keyText = await File.ReadAllTextAsync(key);
         var uploads = new ConcurrentQueue<string>();
@@ -52,11 +52,11 @@ public sealed class RestoredFleetTests
         Assert.That(string.Concat(taken.Errors), Does.Contain("has an exit node named n2"));
 
         string told = await RunAsync("snapshot", "restore", backup, "--key", key, "--authority", fleet.Authority, "--node", $"n4={fleet.AddressOf(4)}", "--out", fleet.FolderOf(4));
-        Assert.That(told, Does.Contain("nexaloak confirm").And.Contain("renewals of leaked links"));
+        Assert.That(told, Does.Contain("nexaloak servers confirm").And.Contain("renewals of leaked links"));
         await fleet.GiveRuntimeFolderAsync(4);
         fleet.Start(4);
         await Eventually.HoldsAsync(
-            async () => (await fleet.StatusAsync(4))?.Verdict?.You.Contains("nexaloak confirm", StringComparison.Ordinal) == true, "the restored fleet asks which servers are still its own");
+            async () => (await fleet.StatusAsync(4))?.Verdict?.You.Contains("nexaloak servers confirm", StringComparison.Ordinal) == true, "the restored fleet asks which servers are still its own");
         Assert.That(await fleet.CommandAsync(4, "users", "list"), Does.Contain("ada"));
         Assert.That(await fleet.CommandAsync(4, "tokens", "list"), Does.StartWith("There are no tokens"), "one of them may have been ended since");
 

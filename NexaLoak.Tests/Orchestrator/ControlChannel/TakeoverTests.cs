@@ -20,7 +20,7 @@ public sealed class TakeoverTests
             async () => await fleet.StatusAsync(2) is { Problems: [{ Code: FindingCodes.VoterLost, Level: "needs-you" }] },
             "n2 misses the voter"
         );
-        Assert.That((await fleet.StatusAsync(2))!.Verdict!.You, Does.Contain("'nexaloak takeover' on n2").And.Contain("may be lost"));
+        Assert.That((await fleet.StatusAsync(2))!.Verdict!.You, Does.Contain("'nexaloak node takeover' on n2").And.Contain("may be lost"));
         Assert.That(await fleet.CommandAsync(2, "takeover"), Does.StartWith("n2 has taken over"));
         await fleet.CommandAsync(2, "users", "add", "bob");
         await Eventually.ReadsAsync(

@@ -30,7 +30,7 @@ internal sealed class DegradedReportTests
     }
 
     [TestCase(5, "Handled: n2 is degraded. Nothing to do.")]
-    [TestCase(60, "NeedsYou: n2 is degraded. See the error with 'nexaloak logs n2'.")]
+    [TestCase(60, "NeedsYou: n2 is degraded. See the error with 'nexaloak servers logs n2'.")]
     [TestCase(200, "", Description = "The report is too old to count.")]
     public void A_failure_that_persists_needs_the_operator(int seconds, string expected)
     {

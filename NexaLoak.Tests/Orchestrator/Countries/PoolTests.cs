@@ -112,7 +112,7 @@ public sealed class PoolTests
         Assert.That(countries.Select(country => Save(log, country).Accepted), Is.All.True);
         Assert.That(log.Serve("other.example.com", 1).Accepted, Is.True, "they don't count as names of the fleet");
         Assert.That(log.Send(new Command { RetireName = new RetireName { Name = "aa.vpn.example.com" } }).Reason,
-            Does.EndWith("Remove it with 'nexaloak countries remove aa'."));
+            Does.EndWith("Remove it with 'nexaloak dns countries remove aa'."));
 
         Assert.That(log.Send(new Command { RemovePool = new RemovePool { Country = "aa" } }).Accepted, Is.True);
         Assert.That(log.State.View.Fleet.Names.Retiring, Is.EqualTo(["aa.vpn.example.com"]));

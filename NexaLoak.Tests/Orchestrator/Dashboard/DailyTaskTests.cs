@@ -478,7 +478,7 @@ public sealed class DailyTaskTests
         await _page.TypeAsync("Name", "tehran");
         await _page.TypeAsync("Country", "ir");
         await _page.TapAsync("Create the command");
-        await _page.ShowsAsync("nexaloak probe ");
+        await _page.ShowsAsync("nexaloak bans probes run ");
         await _page.AnswerAsync("Close");
         await _page.ShowsAsync("tehran · Iran");
         await ConfirmAsync("Revoke… tehran", "Revoke");

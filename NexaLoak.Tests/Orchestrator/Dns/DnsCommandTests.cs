@@ -75,10 +75,10 @@ public sealed class DnsCommandTests
         Assert.That(await node.TerminateAsync(), Is.Zero);
     }
 
-    [TestCase("'retire'. See 'nexaloak dns retire --help'.", 2, "retire")]
+    [TestCase("'retire'. See 'nexaloak dns remove --help'.", 2, "retire")]
     [TestCase("'--force' is not a command or option of nexaloak dns adopt. See 'nexaloak dns adopt --help'.", 2, "adopt", "--force")]
     [TestCase("no node runs on this data directory. Start it with 'systemctl start nexaloak' "
-        + "or, without the package, 'nexaloak serve --config FILE'.", 1, "adopt")]
+        + "or, without the package, 'nexaloak node serve --config FILE'.", 1, "adopt")]
     public async Task A_mistake_is_answered_in_one_line(string answer, int exitCode, params string[] arguments)
     {
         using var files = new FleetFiles();

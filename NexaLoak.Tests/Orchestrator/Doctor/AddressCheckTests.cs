@@ -8,10 +8,10 @@ namespace NexaLoak.Tests.Orchestrator.Doctor;
 public sealed class AddressCheckTests
 {
     [TestCase("203.0.113.1", true, "down", "^Ok ")]
-    [TestCase("203.0.113.9", true, "unknown", "^Wrong .*'nexaloak address set n1=203.0.113.9'")]
+    [TestCase("203.0.113.9", true, "unknown", "^Wrong .*'nexaloak servers address set n1=203.0.113.9'")]
     [TestCase("203.0.113.1", false, "healthy", "^Ok .*NAT")]
-    [TestCase("203.0.113.1", false, "down", "^Wrong .*'nexaloak address set n1=ADDRESS'")]
-    [TestCase("203.0.113.1", false, null, "^Hint .*'nexaloak address set n1=ADDRESS'")]
+    [TestCase("203.0.113.1", false, "down", "^Wrong .*'nexaloak servers address set n1=ADDRESS'")]
+    [TestCase("203.0.113.1", false, null, "^Hint .*'nexaloak servers address set n1=ADDRESS'")]
     public void A_changed_address_is_named(string own, bool isLocal, string? state, string pattern)
     {
         Finding finding = AddressCheck.Evaluate(

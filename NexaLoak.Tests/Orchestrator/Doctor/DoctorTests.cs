@@ -109,7 +109,7 @@ public sealed class DoctorTests
     {
         await File.WriteAllTextAsync(Path.Combine(Path.GetDirectoryName(_files.Config)!, "node.crt"), "");
 
-        Assert.That(await TextOfAsync("certificate", "wrong"), Does.Contain("node.crt can't be used").And.Contain("'nexaloak init'"));
+        Assert.That(await TextOfAsync("certificate", "wrong"), Does.Contain("node.crt can't be used").And.Contain("'nexaloak node init'"));
     }
 
     [Test]

@@ -30,7 +30,8 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
         {
             var retire = new Command { RetireMember = new() { RaftId = fleet.Fleet.Nodes[crashed.Name].RaftId } };
             Assert.That(fleet.Send(retire).Reason, Does.Contain("limits.deletionsPerHour"), "the state machine refuses any leader");
-            Assert.That(fleet.Alerts, Does.Contain("limits.deletionsPerHour").And.Contain("nexaloak remove one-1").And.Contain("one/d"));
+            Assert.That(
+                fleet.Alerts, Does.Contain("limits.deletionsPerHour").And.Contain("nexaloak servers remove one-1").And.Contain("one/d"));
         }
         else
         {

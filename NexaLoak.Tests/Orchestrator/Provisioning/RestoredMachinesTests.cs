@@ -91,7 +91,7 @@ public sealed class RestoredMachinesTests(bool isUpgradeFinished)
         fleet.Cloud.Lose(member.MachineId);
         fleet.Cloud.Plant("younger", address: member.Address);
         await fleet.PassAsync(minutes: 1);
-        await AssertRefusedAsync($"nexaloak remove {member.Name}");
+        await AssertRefusedAsync($"nexaloak servers remove {member.Name}");
 
         fleet.Remove(member.Name);
         fleet.Send(new Command { ConfirmNodes = new() });

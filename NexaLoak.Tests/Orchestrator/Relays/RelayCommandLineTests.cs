@@ -2,7 +2,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Relays;
 
-/// <summary>How <c>nexaloak relay</c> is called, and what it says when that is wrong.</summary>
+/// <summary>How <c>nexaloak servers relays</c> is called, and what it says when that is wrong.</summary>
 [Parallelizable(ParallelScope.All)]
 public sealed class RelayCommandLineTests
 {

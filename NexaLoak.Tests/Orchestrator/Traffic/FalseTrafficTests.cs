@@ -26,7 +26,7 @@ public sealed class FalseTrafficTests
         report.Parts[0].Down = 0;
         fleet.Send(new Command { ReportTraffic = report });
         Assert.That((fleet.Used(), fleet.Anna.IsServed(Start)), Is.EqualTo((0UL, true)));
-        Assert.That(TrafficFindings.Of(fleet.State, Start).Single().You, Does.Contain("nexaloak remove n1 --seized"));
+        Assert.That(TrafficFindings.Of(fleet.State, Start).Single().You, Does.Contain("nexaloak servers remove n1 --seized"));
         Assert.That(TrafficFindings.Of(fleet.State, Start + Hour), Is.Empty);
 
         fleet.Pass(5);

@@ -37,7 +37,7 @@ public sealed class RestoreCheckTests
 
         Assert.That(Refusal(Running, Backup.Id, Empty(7)), Does.Contain("n1 is still running").And.Contain("leave out --restore"));
         Assert.That(Refusal(Running, "another backup", Member(1)), Does.Contain("second fleet"));
-        Assert.That(Refusal(leaderless, null, Empty(7)), Does.Contain("'nexaloak recover'"));
+        Assert.That(Refusal(leaderless, null, Empty(7)), Does.Contain("'nexaloak node recover'"));
         Assert.That(Refusal(Lost, null, Empty(7), Member(2, isActive: false)), Does.StartWith("h2 has the node n2"));
         Assert.That(Refusal(Unfounded, null, Empty(7)), Does.Contain("belongs to the fleet nl-1").And.Contain("--out"));
     }

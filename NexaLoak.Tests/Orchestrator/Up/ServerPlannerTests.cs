@@ -40,7 +40,7 @@ public sealed class ServerPlannerTests
     public void Only_a_member_that_never_reported_is_replaced_without_asking()
     {
         Assert.That(Plan(Fleet(1, -2), Member(1), Empty(2)), Is.EqualTo("n1 stays, n2 rejoins"));
-        Assert.That(Refusal(Fleet(1, 2), Member(1), Empty(2)), Does.Contain("'nexaloak remove n2 --wait 0'"));
+        Assert.That(Refusal(Fleet(1, 2), Member(1), Empty(2)), Does.Contain("'nexaloak servers remove n2 --delay 0'"));
     }
 
     [Test]

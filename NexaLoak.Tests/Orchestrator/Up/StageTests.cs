@@ -54,7 +54,7 @@ public sealed class StageTests
     }
 
     [TestCase("leader", "^Voters: n1. Automatic .* more servers.$")]
-    [TestCase("standby leader", "^Voters: n2. Standby: n1. .*'nexaloak takeover'.* more servers.$")]
+    [TestCase("standby leader", "^Voters: n2. Standby: n1. .*'nexaloak node takeover'.* more servers.$")]
     [TestCase("voter leader voter exit", "^Voters: n1, n2, n3.$")]
     public void The_summary_names_the_roles(string roles, string pattern) =>
         Assert.That(
@@ -69,7 +69,7 @@ public sealed class StageTests
     {
         IReadOnlyList<ServerStatus> servers = Samples.Fleet(1, 2).Status!.Servers!;
         string summary = FleetRoles.Describe([servers[0], servers[1] with { Role = "standby", State = "crashed" }]);
-        Assert.That(summary, Does.Contain("'nexaloak remove n2 --wait 0'").And.Not.Contain("takeover"));
+        Assert.That(summary, Does.Contain("'nexaloak servers remove n2 --delay 0'").And.Not.Contain("takeover"));
     }
 
     [TestCase("dmxlc3M6Ly9h", true)]

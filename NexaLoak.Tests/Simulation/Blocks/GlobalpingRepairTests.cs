@@ -140,7 +140,7 @@ internal sealed class GlobalpingRepairTests
 
         run.Run(TimeSpan.FromMinutes(5));
 
-        Assert.That(StatusOf(run), Does.Contain("own2 is possibly blocked").And.Contain("'nexaloak ban confirm own2'"));
+        Assert.That(StatusOf(run), Does.Contain("own2 is possibly blocked").And.Contain("'nexaloak bans confirm own2'"));
         Assert.That(IsPublished(run, blocked), Is.True);
     }
 

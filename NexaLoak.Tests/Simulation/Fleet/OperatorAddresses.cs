@@ -39,7 +39,9 @@ internal sealed class OperatorAddresses(World world, OperatorApi api)
         }
     }
 
-    /// <summary>Runs 'nexaloak address set' on a voter. An attempt restarts no time limit, so one that never helps is found.</summary>
+    /// <summary>
+    /// Runs 'nexaloak servers address set' on a voter. An attempt restarts no time limit, so one that never helps is found.
+    /// </summary>
     public void NameMoved()
     {
         NamedAddress[] moved = [.. world.Servers.Where(MustBeNamed).Select(server => new NamedAddress(server.Name, server.NewAddress!))];

@@ -237,7 +237,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
 
     private static bool AdvisesTakeover(Server server) =>
         server.CanTalk
-        && server.Process!.Get<StatusReader>().Summarize().Verdict.You.Contains("'nexaloak takeover'", StringComparison.Ordinal);
+        && server.Process!.Get<StatusReader>().Summarize().Verdict.You.Contains("'nexaloak node takeover'", StringComparison.Ordinal);
 
     /// <summary>A stated loss: the state of an earlier time may lack a change that the apps have followed since.</summary>
     private void FollowLoss(FleetData kept, TimeSpan at, IEnumerable<string> names)

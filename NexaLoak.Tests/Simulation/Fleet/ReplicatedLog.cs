@@ -163,7 +163,9 @@ internal sealed class ReplicatedLog(World world)
         Load(_twin, snapshot);
     }
 
-    /// <summary>Continues with the state that a member has received, as 'nexaloak takeover' does. The other one keeps its own.</summary>
+    /// <summary>
+    /// Continues with the state that a member has received, as 'nexaloak node takeover' does. The other one keeps its own.
+    /// </summary>
     public void TakeOver(Server member, ulong epoch)
     {
         foreach (Server former in Voters.Where(voter => voter != member))

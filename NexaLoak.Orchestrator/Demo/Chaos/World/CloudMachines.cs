@@ -31,7 +31,7 @@ internal sealed class CloudMachines(ChaosFleet fleet) : IMachineRoom
         );
         string home = Path.Combine(network.Folder, host.Name);
 
-        // The fleet runs 'nexaloak join - --name NAME …'.
+        // The fleet runs 'nexaloak node join - --name NAME …'.
         string script = $"""
             #!/bin/sh
             set -eu

@@ -17,7 +17,7 @@ internal static class AccessV1
         [
             new V1Route<PageRequest, Page<TokenResponse>>(AccessOperations.ListTokens, "GET /tokens", (page, _) =>
                 page.Total == 0
-                    ? "There are no tokens. Create one with 'nexaloak tokens add NAME'."
+                    ? "There are no tokens. Create one with 'nexaloak admin tokens add NAME'."
                     : string.Join('\n', page.Items.Select(Describe))
             )
             {

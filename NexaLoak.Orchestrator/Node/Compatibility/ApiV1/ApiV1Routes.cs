@@ -34,6 +34,9 @@ internal static class ApiV1Routes
             .. WebhooksV1.Routes,
         ];
 
+    /// <summary>An operation's first route.</summary>
+    public static V1Route Of(ApiOperation operation) => All.First(route => route.Operation == operation);
+
     /// <summary>Adds the v1 route of each operation that this node serves. Call it after the features have added theirs.</summary>
     public static void MapApiV1(this IEndpointRouteBuilder routes)
     {

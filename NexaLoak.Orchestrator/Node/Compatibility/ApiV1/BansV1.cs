@@ -15,7 +15,8 @@ internal static class BansV1
 {
     private const string Dismissed = "Observers that report it as blocked now are ignored until they have reached it again.";
     private const string NoObservers =
-        "No observers are configured, so ban detection uses only the users' connections. Add observers with 'nexaloak ban observers FILE'.";
+        "No observers are configured, so ban detection uses only the users' connections. Add observers with "
+        + "'nexaloak bans observers set FILE'.";
 
     public static V1Route[] Routes =>
         [
@@ -68,8 +69,8 @@ internal static class BansV1
         string removal =
             ban.Networks.Count > 0
                 ? $"{ban.Server} is removed from DNS. "
-                    + $"It returns once it is reachable again, or when you run 'nexaloak ban clear {ban.Server}'."
-                : $"{ban.Server} is removed from DNS until you run 'nexaloak ban clear {ban.Server}': no observer reports it as banned.";
+                    + $"It returns once it is reachable again, or when you run 'nexaloak bans clear {ban.Server}'."
+                : $"{ban.Server} is removed from DNS until you run 'nexaloak bans clear {ban.Server}': no observer reports it as banned.";
         return Message.Join(" ", removal, BanFindings.DescribeIpv6(fleet, banned)).Text;
     }
 
@@ -81,7 +82,7 @@ internal static class BansV1
             : Words.List([.. config.Intervals.Select(one => $"{Every(one.IntervalSeconds)} ({one.Observer})")]);
         return config.Observers.Count == 0
             ? "Ban detection now uses only the users' connections."
-            : $"From now on {who} the servers {when}. 'nexaloak ban list' shows the results."
+            : $"From now on {who} the servers {when}. 'nexaloak bans list' shows the results."
                 + string.Concat(config.Quotas.Select(quota => $"\n{quota.Observer} needs {Describe(quota)}"));
     }
 

@@ -29,7 +29,7 @@ internal static class CertificatesV1
         certificate.Certificates is [_, ..] all
             ? string.Join('\n', all.Select(Describe))
                 + (certificate.RenewedBy is null ? "" : $"{(all.Count == 1 ? " It is" : "\nThey are")} renewed by {certificate.RenewedBy}.")
-            : "The fleet has no certificate for its domain. Get one with 'nexaloak certificate get --agree', "
+            : "The fleet has no certificate for its domain. Get one with 'nexaloak dns certificate enable --agree', "
                 + "or set your own with 'nexaloak secrets set domain-tls'.";
 
     /// <summary>The lines about the next renewal, each with a leading line break.</summary>
@@ -40,7 +40,7 @@ internal static class CertificatesV1
                 $"\nRenewal has been failing since {Moment(since)}: {Words.Sentence(error)}\nNext attempt: {Moment(retry)}.",
             { RenewsAt: { } next } => $"\nNext renewal: {Moment(next)}.",
             { ExpiresAt: not null, RenewedBy: null } =>
-                $"\nThe fleet does not renew {Pronoun(certificate)}. 'nexaloak certificate get --agree' turns that on.",
+                $"\nThe fleet does not renew {Pronoun(certificate)}. 'nexaloak dns certificate enable --agree' turns that on.",
             _ => "",
         };
 

@@ -20,11 +20,7 @@ internal static class CountryText
             ["country", "name", "serving", "wanted", "users", "strategy", "next"],
             .. countries.Select(Row),
         ];
-        int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
-        return string.Join(
-                '\n',
-                rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd())
-            ) + ServersWithoutCountry(fleet);
+        return TextTable.Of(rows) + ServersWithoutCountry(fleet);
     }
 
     /// <summary>The result of a change.</summary>
@@ -37,7 +33,7 @@ internal static class CountryText
 
         string missing =
             country.MinServers > country.Servers.Count && fleet.Machines.Limits is null
-                ? " No server can be provisioned until you configure a provider: 'nexaloak clouds FILE'."
+                ? " No server can be provisioned until you configure a provider: 'nexaloak clouds set FILE'."
                 : "";
         string whom = country.ForUsers ? $", which users in {country.Country} can reach" : "";
         string[] shown = [.. country.Servers.Intersect(Disclosure.ToAnyone(fleet).Nodes.Keys)];

@@ -21,7 +21,7 @@ internal static class DnsV1
             new V1Route<NameRequest, DnsNameResponse>(DnsOperations.SetCdnName, "POST /dns/cdn", (cdn, _) =>
                 $"{cdn.Name} now points to the published servers through "
                 + "Cloudflare's CDN. Subscriptions use it for each inbound that Cloudflare can proxy (WebSocket and similar "
-                + $"transports, over TLS). To undo this, run 'nexaloak dns retire {cdn.Name}'.{Warnings(cdn)}"
+                + $"transports, over TLS). To undo this, run 'nexaloak dns remove {cdn.Name}'.{Warnings(cdn)}"
             )
             {
                 BodyField = "name",

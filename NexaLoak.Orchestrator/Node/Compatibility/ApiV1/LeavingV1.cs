@@ -17,7 +17,7 @@ internal static class LeavingV1
                 $"{server.Name} is being removed from DNS. Connected users stay connected; after "
                 + $"{LeavingOperations.DefaultWaitSeconds / TimeSpan.SecondsPerMinute} minutes nearly all have moved to other servers. "
                 + (server.OtherPublishedServers == 0 ? "No other server is in DNS, so this address stays published until one is. " : "")
-                + $"'nexaloak undrain {server.Name}' brings it back."
+                + $"'nexaloak servers undrain {server.Name}' brings it back."
             )
             {
                 DryRunText = (server, _) =>
@@ -61,7 +61,7 @@ internal static class LeavingV1
         RecoveryFileFindings.IsOnlyOn(context.Fleet, server.Name)
             ? $" The recovery file may exist only on {server.Name}, and no backup can be restored without it. Before you give up the "
                 + "server, copy recovery.pem from it (by default below ~/.config/nexaloak/fleets), "
-                + "and run 'nexaloak snapshot recovery-saved'."
+                + "and run 'nexaloak backup recovery-saved'."
             : "";
 
     private static string At(ServerRemovalResponse server) =>

@@ -84,9 +84,10 @@ internal static class RelaysV1
         {
             null => "",
             true => $" {nat.PreferredRelay} is its relay, with a second one if available.",
-            false => $" But there is no relay at {nat.PreferredRelay}: enable it with 'nexaloak relay serve NAME' on a voter. "
+            false => $" But there is no relay at {nat.PreferredRelay}: enable it with 'nexaloak servers relays enable NAME' on a voter. "
                 + "Until then other relays are used, if there are any.",
         };
-        return $"Users reach this server through relays from now on{ports}.{preferred} 'nexaloak relay' on a voter shows which ones.";
+        return $"Users reach this server through relays from now on{ports}.{preferred} "
+            + $"'nexaloak servers relays' on a voter shows which ones.";
     }
 }

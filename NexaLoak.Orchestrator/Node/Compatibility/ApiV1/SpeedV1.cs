@@ -13,7 +13,7 @@ internal static class SpeedV1
         [
             new V1Route<PageRequest, Page<SpeedTestResponse>>(SpeedOperations.List, "GET /speed", (page, _) =>
                 page.Total == 0
-                    ? "No speed test has run yet. Run one with 'nexaloak speed SERVER'."
+                    ? "No speed test has run yet. Run one with 'nexaloak servers speed-test SERVER'."
                     : string.Join('\n', page.Items.Select(Describe))
             )
             {

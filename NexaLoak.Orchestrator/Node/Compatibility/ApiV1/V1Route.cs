@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.OpenApi;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 
@@ -62,6 +63,17 @@ internal abstract class V1Route(ApiOperation operation, string route) : IRouteDe
         JsonObject content = OpenApiDocument.Content("application/json", json);
         content["text/plain"] = new JsonObject { ["schema"] = OpenApiDocument.Scalar("string") };
         return content;
+    }
+
+    /// <summary>A client's request, from a record of <see cref="InputType"/>.</summary>
+    public HttpRequestMessage CreateRequest(object input, bool isDryRun)
+    {
+        JsonObject fields = OperationMessages.FieldsOf(input, InputType);
+        StringContent? body = BodyField is null ? null : new($"{fields[BodyField]}");
+        fields.Remove(BodyField ?? "");
+        HttpRequestMessage request = OperationMessages.CreateRequest(Prefix, Route, fields, hasJsonBody: false, isDryRun);
+        request.Content = body;
+        return request;
     }
 
     /// <summary>Handles a request.</summary>

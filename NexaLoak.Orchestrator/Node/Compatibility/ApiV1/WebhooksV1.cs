@@ -3,14 +3,14 @@ using NexaLoak.Orchestrator.Features.Webhooks;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
-/// <summary>The routes of <c>nexaloak webhooks</c>.</summary>
+/// <summary>The routes of <c>nexaloak admin webhooks</c>.</summary>
 internal static class WebhooksV1
 {
     public static V1Route[] Routes =>
         [
             new V1Route<PageRequest, Page<WebhookResponse>>(WebhookOperations.List, "GET /webhooks", (page, _) =>
                 page.Total == 0
-                    ? "The fleet has no webhooks. Add one with 'nexaloak webhooks set NAME URL'."
+                    ? "The fleet has no webhooks. Add one with 'nexaloak admin webhooks set NAME URL'."
                     : string.Join('\n', page.Items.Select(Describe))
             ),
             new V1Route<WebhookRequest, WebhookResponse>(WebhookOperations.Set, "POST /webhooks/{name}", (hook, _) => Describe(hook))

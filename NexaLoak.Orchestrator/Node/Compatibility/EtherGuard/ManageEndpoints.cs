@@ -106,7 +106,7 @@ internal static class ManageEndpoints
             if (fleet.NodeByRaftId(id) is { } server)
             {
                 throw new ManageRefusalException(StatusCodes.Status409Conflict,
-                    $"{id} is {server.Name}, a server of the fleet. Remove it with 'nexaloak remove {server.Name}'.");
+                    $"{id} is {server.Name}, a server of the fleet. Remove it with 'nexaloak servers remove {server.Name}'.");
             }
         }
         else

@@ -48,7 +48,7 @@ internal sealed class NoLeaderWatch(
                 plan,
                 $"{self.Name} reports that the cluster has no leader. DNS records stay unchanged, and running servers keep serving. "
                     + (status.Configuration.Learners.Contains(status.Id)
-                    ? $"Bring the voter back online, or run 'nexaloak takeover' on {self.Name}."
+                    ? $"Bring the voter back online, or run 'nexaloak node takeover' on {self.Name}."
                     : "Bring a majority of the voters back online."),
                 cancellationToken).ConfigureAwait(false);
         }

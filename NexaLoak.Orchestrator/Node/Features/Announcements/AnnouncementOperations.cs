@@ -82,7 +82,7 @@ internal static class AnnouncementOperations
     {
         FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
         Announcement found = fleet.Announcements.Newest.Find(one => one.Number == request.Number)
-            ?? throw OperatorException.NotFound($"There is no announcement {request.Number}. 'nexaloak announce' lists them.");
+            ?? throw OperatorException.NotFound($"There is no announcement {request.Number}. 'nexaloak announcements list' lists them.");
         await context.SendAsync(new Command { WithdrawAnnouncement = new WithdrawAnnouncement { Number = found.Number } });
         return ToResponse(found);
     }

@@ -99,7 +99,7 @@ internal static class BackupOperations
         FleetData basis = context.Fleet;
         if (basis.Secrets.Secrets.ContainsKey(SecretNames.Backup))
         {
-            throw new OperatorException("The fleet has a backup key. To replace it, run 'nexaloak snapshot schedule --key'.")
+            throw new OperatorException("The fleet has a backup key. To replace it, run 'nexaloak backup schedule --public-key'.")
             {
                 Error = ApiError.AlreadyExists,
             };
@@ -121,7 +121,7 @@ internal static class BackupOperations
         // A caller who chooses the key can read all secrets in the next backup.
         if (basis.Secrets.Secrets.ContainsKey(SecretNames.Backup) && isNewKey)
         {
-            context.RequireMayRunPrograms("nexaloak snapshot schedule --key");
+            context.RequireMayRunPrograms("nexaloak backup schedule --public-key");
         }
 
         // A replica that lags must not bring back a key that was replaced.

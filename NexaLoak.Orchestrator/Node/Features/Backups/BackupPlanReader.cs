@@ -13,7 +13,7 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
 {
     /// <summary>The error while the fleet has no key.</summary>
     public static readonly Message NoKey = Message.Of("no_backup_key",
-            $"No backup key is set. Create one with 'nexaloak snapshot key', and set it with 'nexaloak snapshot schedule --key'.");
+            $"No backup key is set. Create one with 'nexaloak backup key', and set it with 'nexaloak backup schedule --public-key'.");
 
     private const int MostHours = 24 * 30;
     private const int MostKept = 1_000;
@@ -25,7 +25,7 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
         ConfigurationSource source = ConfigurationSource.Parse("backup", text, "Correct it.");
         var root = new SettingsSection(source, source.Root, "$");
         byte[] key = BackupFile.ReadKey(root.Text("key"))
-            ?? throw root.Error("key", "this is not a valid backup key. Use the one that 'nexaloak snapshot key' prints.");
+            ?? throw root.Error("key", "this is not a valid backup key. Use the one that 'nexaloak backup key' prints.");
         var plan = new BackupPlan(
             key, TimeSpan.FromHours(root.Number("everyHours", 1, MostHours, 24)), root.Number("keep", 1, MostKept, 14),
             root.Text("upload", "") is { Length: > 0 } ? root.Address("upload", "https://backups.example.com/nexaloak") : null);
@@ -58,6 +58,6 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
     /// <inheritdoc/>
     protected override void OnUnusable(string reason) => LogUnusable(reason);
 
-    [LoggerMessage(LogLevel.Error, "Backups are not running: {Reason} Set the backup key with 'nexaloak snapshot schedule'.")]
+    [LoggerMessage(LogLevel.Error, "Backups are not running: {Reason} Set the backup key with 'nexaloak backup schedule'.")]
     private partial void LogUnusable(string reason);
 }

@@ -15,6 +15,7 @@ internal sealed partial class ObservationPlanReader(IFleetSecrets secrets, Fleet
     /// <inheritdoc/>
     protected override void OnUnusable(string reason) => LogUnusable(reason);
 
-    [LoggerMessage(LogLevel.Error, "Ban detection by observers is off: {Reason} Set the observers with 'nexaloak ban observers FILE'.")]
+    [LoggerMessage(LogLevel.Error, "Ban detection by observers is off: {Reason} Set the observers with "
+        + "'nexaloak bans observers set FILE'.")]
     private partial void LogUnusable(string reason);
 }

@@ -87,7 +87,7 @@ internal sealed partial class CertificateController(
         )
         {
             throw new OperatorException(
-                $"The certificate for {admin.Name} is missing or expires soon. Run 'nexaloak certificate get --agree', "
+                $"The certificate for {admin.Name} is missing or expires soon. Run 'nexaloak dns certificate enable --agree', "
                     + $"or set your own with 'nexaloak secrets set {SecretNames.AdminTls} --file FILE'."
             );
         }

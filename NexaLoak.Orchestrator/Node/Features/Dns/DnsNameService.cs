@@ -113,6 +113,6 @@ internal sealed class DnsNameService(
         && secrets.Read(RevisionSecrets.Latest(requests.Fleet, SecretNames.DomainTls)) is { } pem
         && !DomainCertificates.Covers(pem, name)
             ? $"Your certificate does not cover {name}, so the name is not used yet. Set certificates for all names with "
-                + $"'nexaloak secrets set {SecretNames.DomainTls} --file FILE', or run 'nexaloak certificate get --agree'."
+                + $"'nexaloak secrets set {SecretNames.DomainTls} --file FILE', or run 'nexaloak dns certificate enable --agree'."
             : null;
 }

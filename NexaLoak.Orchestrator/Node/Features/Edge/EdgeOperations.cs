@@ -45,7 +45,10 @@ internal static class EdgeOperations
         }
         catch (SocketException error)
         {
-            throw OperatorException.Unavailable($"HAProxy does not answer: {error.Message} See 'nexaloak logs' for the cause.", error);
+            throw OperatorException.Unavailable(
+                $"HAProxy does not answer: {error.Message} See 'nexaloak servers logs' for the cause.",
+                error
+            );
         }
     }
 }

@@ -33,7 +33,7 @@ internal sealed record EdgeSettings(IPEndPoint Listen, string Program, int MostP
     /// <summary>Why an exit node does not run the proxy that its configuration asks for.</summary>
     public static string NotOnExit(string server) =>
         $"{server} has 'edge' in its configuration, but an exit node runs the edge proxy only as an entry server. "
-        + $"Run 'nexaloak entry on {server}' on a voter, or remove 'edge' and restart the node.";
+        + $"Run 'nexaloak servers entry enable {server}' on a voter, or remove 'edge' and restart the node.";
 
     /// <summary>Reads the section; <c>null</c> for a server that is none.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>

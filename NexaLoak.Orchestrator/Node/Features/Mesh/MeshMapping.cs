@@ -9,7 +9,7 @@ namespace NexaLoak.Orchestrator.Features.Mesh;
 internal static class MeshMapping
 {
     /// <summary>The error while the mesh is disabled.</summary>
-    public const string Off = "The mesh is off. Run 'nexaloak mesh on' to connect all servers.";
+    public const string Off = "The mesh is off. Run 'nexaloak mesh enable' to connect all servers.";
 
     private const double Whole = MeshSettings.Whole;
 

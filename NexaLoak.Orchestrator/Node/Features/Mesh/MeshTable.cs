@@ -22,8 +22,7 @@ internal static class MeshTable
 
         var table = LinkTable.Of(fleet);
         string[][] rows = [["server", "address", "reaches", "by way of others", "goes by"], .. fleet.Nodes.Values.Select(node => Row(fleet, table, node))];
-        int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
-        return string.Join('\n', rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()));
+        return TextTable.Of(rows);
     }
 
     private static string[] Row(FleetData fleet, LinkTable table, FleetNode node)

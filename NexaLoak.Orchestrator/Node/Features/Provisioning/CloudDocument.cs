@@ -42,7 +42,8 @@ internal sealed class CloudDocument(NodeDescription self, IEnumerable<ICloudRead
             SetUp = scripts.Count == 0 ? [ReadOwnScript()] : [.. scripts.Select(name => name == OwnScript ? ReadOwnScript() : bundle.Files.GetValueOrDefault(name)
                 ?? throw root.Error(
                     "setUp",
-                    $"the content of {name} is missing. Set the cloud config with 'nexaloak clouds FILE', which uploads the script too."))],
+                    $"the content of {name} is missing. Set the cloud config with 'nexaloak clouds set FILE', "
+                        + $"which uploads the script too."))],
             User = root.Text("sshUser", "root").Trim(),
             SshPort = root.Number("sshPort", 1, ushort.MaxValue, fallback: 22),
             SshKeys = OperatorKeys.Read(root),

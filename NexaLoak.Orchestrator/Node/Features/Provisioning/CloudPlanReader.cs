@@ -13,6 +13,6 @@ internal sealed partial class CloudPlanReader(IFleetSecrets secrets, FleetState 
     /// <inheritdoc/>
     protected override void OnUnusable(string reason) => LogUnusable(reason);
 
-    [LoggerMessage(LogLevel.Error, "Provisioning is off: {Reason} Set the providers with 'nexaloak clouds FILE'.")]
+    [LoggerMessage(LogLevel.Error, "Provisioning is off: {Reason} Set the providers with 'nexaloak clouds set FILE'.")]
     private partial void LogUnusable(string reason);
 }

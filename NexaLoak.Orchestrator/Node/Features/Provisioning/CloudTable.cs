@@ -17,7 +17,7 @@ internal static class CloudTable
         FleetMachines machines = fleet.Machines;
         if (plan.Limits is not { } limits)
         {
-            return "No cloud provider is configured. Set providers with 'nexaloak clouds FILE'.";
+            return "No cloud provider is configured. Set providers with 'nexaloak clouds set FILE'.";
         }
 
         Machine[] standing = [.. machines.Machines.Values.Where(machine => machine.IsStanding)];

@@ -64,7 +64,7 @@ internal sealed class DeletionService(IRaft raft, FleetRequests requests, CloudP
         {
             throw new OperatorException(
                 $"The address of {displaced.Name}, {displaced.Address}, now belongs to a server that the fleet has no record of. "
-                    + $"Run 'nexaloak remove {displaced.Name} --wait 0', then keep or delete that server.");
+                    + $"Run 'nexaloak servers remove {displaced.Name} --delay 0', then keep or delete that server.");
         }
 
         string[] undecided =
@@ -90,7 +90,8 @@ internal sealed class DeletionService(IRaft raft, FleetRequests requests, CloudP
         FleetData fleet = requests.Fleet;
         if (fleet.Nodes.ContainsKey(name))
         {
-            throw new OperatorException($"{name} is a member: 'nexaloak remove {name}' removes it. Name an unknown server as CLOUD/ID.");
+            throw new OperatorException($"{name} is a member: "
+                + $"'nexaloak servers remove {name}' removes it. Name an unknown server as CLOUD/ID.");
         }
 
         if (fleet.Machines.Costs.Addresses.ContainsKey(name))

@@ -124,7 +124,7 @@ internal sealed class MachineOrders(
         string country = need.Replaces.Length == 0 && need.Country.Length > 0 ? $" in {need.Country}" : "";
         return skipped.Count == 0
             ? $"The cloud config has no region{(country.Length > 0 ? country : " in a country that may have more servers")}. "
-                + "Add one with 'nexaloak clouds FILE', or change the country's limits with 'nexaloak countries'."
+                + "Add one with 'nexaloak clouds set FILE', or change the country's limits with 'nexaloak dns countries'."
             : $"No provider is available{country} at the moment. Fix the errors and run 'nexaloak clouds resume', or add a region or a "
                 + $"provider. {string.Join(' ', skipped.Select(one => $"{one.Key}: {Words.Sentence(one.Value)}"))}";
     }

@@ -106,7 +106,8 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         if (spare.Length == 0)
         {
             throw new OperatorException(
-                "No server can be removed: scaling down deletes only provisioned exit nodes. Remove other servers with 'nexaloak remove'."
+                "No server can be removed: scaling down deletes only provisioned exit nodes. Remove other servers with "
+                    + "'nexaloak servers remove'."
             );
         }
 
@@ -152,7 +153,7 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
             ? plan
             : throw new OperatorException(
                 plans.IsKnown
-                    ? "No cloud provider is configured. Set providers with 'nexaloak clouds FILE'."
+                    ? "No cloud provider is configured. Set providers with 'nexaloak clouds set FILE'."
                     : "This server can't read the fleet's secrets. Run the command on a voter."
             );
     }

@@ -22,7 +22,7 @@ internal static class RelayTable
 
         string[] idle = [.. fleet.Relays.Entries.Where(entry => fleet.Relays.Relays.Values.All(relay => relay.Entry != entry))];
         return text.Append(
-            fleet.Relays.Entries.IsEmpty ? "No server is a relay. Enable one with 'nexaloak relay serve NAME'."
+            fleet.Relays.Entries.IsEmpty ? "No server is a relay. Enable one with 'nexaloak servers relays enable NAME'."
             : idle.Length > 0 ? $"Idle relays: {Fleet.Monitoring.Summary.Words.List(idle)}." : "").ToString().TrimEnd();
     }
 

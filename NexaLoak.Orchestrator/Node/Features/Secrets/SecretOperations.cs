@@ -71,7 +71,8 @@ internal static class SecretOperations
             _ when value.Length == 0 => null,
             SecretNames.Cloudflare => await VerifyTokenAsync(value, context),
             SecretNames.DomainTls or SecretNames.AdminTls when context.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme) =>
-                "Automatic renewal is on, and may replace this certificate at any time. To keep it, run 'nexaloak certificate stop'.",
+                "Automatic renewal is on, and may replace this certificate at any time. To keep it, run "
+                    + "'nexaloak dns certificate disable'.",
             _ => SecretNameRules.TypoWarning(request.Name),
         };
         await context.Get<IFleetSecrets>().SetAsync(request.Name, value, context.Caller.Name, context.Cancellation);

@@ -83,7 +83,7 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
     {
         if (secrets.Read(Webhook.SecretName(name)) is not { } secret || !IsSecret(secret))
         {
-            return ("The secret is missing or invalid. Run 'nexaloak webhooks set' again.", true);
+            return ("The secret is missing or invalid. Run 'nexaloak admin webhooks set' again.", true);
         }
 
         try

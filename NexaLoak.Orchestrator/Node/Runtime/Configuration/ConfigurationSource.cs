@@ -41,14 +41,14 @@ internal sealed class ConfigurationSource
             string text = TextFile.Decode(System.IO.File.ReadAllBytes(path));
             return string.IsNullOrWhiteSpace(text)
                 ? throw new OperatorException(
-                    $"{path} line 1: the file is empty. Copy it to this server again, or create a new one with 'nexaloak init'.")
-                : Parse(path, text, "Correct it, or create a new one with 'nexaloak init'.");
+                    $"{path} line 1: the file is empty. Copy it to this server again, or create a new one with 'nexaloak node init'.")
+                : Parse(path, text, "Correct it, or create a new one with 'nexaloak node init'.");
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new OperatorException(
                 $"{path}: there is no such configuration file. "
-                    + $"Give the right path with --config, or write one with 'nexaloak init'.", error);
+                    + $"Give the right path with --config, or write one with 'nexaloak node init'.", error);
         }
         catch (InvalidDataException error)
         {

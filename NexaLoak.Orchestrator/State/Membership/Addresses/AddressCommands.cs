@@ -113,7 +113,10 @@ internal static class AddressCommands
         }
 
         return node.IsBehindNat
-            ? Transition.Refused(fleet, $"Users reach {node.Name} through relays. To give it an address, use 'nexaloak relay disconnect'.")
+            ? Transition.Refused(
+                fleet,
+                $"Users reach {node.Name} through relays. To give it an address, use 'nexaloak servers relays disconnect'."
+            )
             : With(node.Requested?.Address == address ? node.Requested : request);
 
         Transition With(AddressRequest? requested) =>

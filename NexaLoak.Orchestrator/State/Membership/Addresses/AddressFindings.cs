@@ -49,7 +49,7 @@ internal static class AddressFindings
                 Message.Of("serves_outdated", $"{view.Name:server} keeps serving, but its status and its subscriptions are out of date."),
                 Message.Of(
                     "locate_leader",
-                    $"If {name:server} has a new IP address, run 'nexaloak address set {name:server}=ADDRESS'. "
+                    $"If {name:server} has a new IP address, run 'nexaloak servers address set {name:server}=ADDRESS'. "
                         + $"Otherwise check its firewall, and run 'nexaloak doctor' there."
                 )
             )
@@ -61,12 +61,12 @@ internal static class AddressFindings
             ? Message.Of(
                 "address_taken",
                 $"The fleet still lists {owner.Name:server} at {address:address}. Start that server, give it its new address "
-                    + $"with 'nexaloak address set', or remove it."
+                    + $"with 'nexaloak servers address set', or remove it."
             )
             : Message.Of(
                 "address_unverified",
                 $"Check that nexaloak is running on {node.Name:server}, and that TCP port {FleetEndpoints.PortOf(fleet, node):port} of "
-                    + $"{address:address} is open and leads to it. If the address is wrong, correct it with 'nexaloak address set'."
+                    + $"{address:address} is open and leads to it. If the address is wrong, correct it with 'nexaloak servers address set'."
             );
 
     /// <summary>Names the command in the first finding that a changed public address would explain.</summary>
@@ -90,7 +90,7 @@ internal static class AddressFindings
         {
             Message hint = Message.Of(
                 "address_hint",
-                $"If servers have new IP addresses, name them all in 'nexaloak address set NAME=ADDRESS ...'."
+                $"If servers have new IP addresses, name them all in 'nexaloak servers address set NAME=ADDRESS ...'."
             );
             all[first] = all[first] with
             {

@@ -31,10 +31,11 @@ internal static class Alarms
                 && certificateEndsUnixMs - view.NowUnixMs < DomainHealthFindings.ExpiryWarningMs(certificateLifetimeMs)
                 ? [new Alarm("certificate", "",
                     $"The domain's certificate expires {Words.Moment(certificateEndsUnixMs)}, and was not renewed. "
-                        + "'nexaloak certificate' shows why.")]
+                        + "'nexaloak dns certificate' shows why.")]
                 : (Alarm[])[],
             .. fleet.Containment.Rulings.Values.Any(ruling => ruling.Kind == Protos.RulingKind.QuarantinedByFleet)
-                ? [new Alarm("quarantine", "", "The fleet has quarantined a user. 'nexaloak containment suspects' shows the evidence.")]
+                ? [new Alarm("quarantine", "", "The fleet has quarantined a user. "
+                    + "'nexaloak bans containment suspects' shows the evidence.")]
                 : (Alarm[])[],
             .. SpareAddressFindings.RecentMoves(fleet, view.NowUnixMs),
             .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)

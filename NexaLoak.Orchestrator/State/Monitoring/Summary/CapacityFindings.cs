@@ -63,6 +63,6 @@ internal static class CapacityFindings
             Message.Of("no_new_address", $"{machine.Name:server} did not get a new address"),
             machine.StageUnixMs,
             Message.Of("keeps_address", $"{machine.Name:server} keeps its address: {Words.Sentence(machine.Note):error}"),
-            Message.Of("replace_instead", $"If no replacement is on its way, run 'nexaloak replace {machine.Name:server}'.")
+            Message.Of("replace_instead", $"If no replacement is on its way, run 'nexaloak servers replace {machine.Name:server}'.")
         );
 }

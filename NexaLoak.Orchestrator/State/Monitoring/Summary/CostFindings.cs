@@ -60,7 +60,8 @@ internal static class CostFindings
             Message.Of(
                 "avoid_excess_traffic",
                 $"{traffic.Name:server} has used {Describe(traffic):used} this month, and the provider may bill the excess{rate:rate}. "
-                    + $"To avoid that, run 'nexaloak drain {traffic.Name:server}', or replace it with a size that includes more traffic."
+                    + $"To avoid that, run "
+                    + $"'nexaloak servers drain {traffic.Name:server}', or replace it with a size that includes more traffic."
             )
         );
     }

@@ -78,7 +78,9 @@ internal static class DeletionFindings
             VerdictLevel.NeedsYou,
             Message.Of("name_taken", $"Another server joined as {machine.Name:server} while the fleet provisioned one of that name"), 0, "",
             Message.Of("join_under_other_name",
-                $"Run 'nexaloak remove {machine.Name:server}', which also cancels the order, and join your server under another name.")),
+                $"Run "
+                    + $"'nexaloak servers remove {machine.Name:server}', which also cancels the order, "
+                    + $"and join your server under another name.")),
         { IsComing: true } when machine.Note.StartsWith(DeletionRules.HeldNote, StringComparison.Ordinal) => new Verdict(
             VerdictLevel.NeedsYou,
             Message.Of("provisioning_unfinished", $"Provisioning {machine.Name:server} did not finish"), machine.StageUnixMs, "",
@@ -105,7 +107,7 @@ internal static class DeletionFindings
             VerdictLevel.NeedsYou,
             Message.Of("replaced_not_deleted",
                 $"{pair.Member.Name:server} was replaced, but is not deleted"), pair.Successor.ServedUnixMs, "",
-            Message.Of("remove_now", $"'nexaloak remove {pair.Member.Name:server}' deletes it now."));
+            Message.Of("remove_now", $"'nexaloak servers remove {pair.Member.Name:server}' deletes it now."));
 
     // No provider lists an operator's own servers. Their DNS records are the only trace of those that joined after the backup.
     private static IEnumerable<Verdict> JoinedLater(FleetData fleet, ulong term) =>
@@ -121,5 +123,5 @@ internal static class DeletionFindings
             Message.Of("missing_after_restore",
                 $"The restored state has no record of {record.Node:server} ({record.Address:address})"), record.BegunUnixMs,
             Message.Of("serves_old_users", $"If {record.Node:server} is still running, it serves the users that it last received."),
-            Message.Of("join_again", $"To make {record.Node:server} a member, join it again with 'nexaloak join-token'."));
+            Message.Of("join_again", $"To make {record.Node:server} a member, join it again with 'nexaloak servers join-token'."));
 }

@@ -83,7 +83,8 @@ internal static class DomainFindings
 
     private static Message HowToResume(FleetData fleet) =>
         DrainedResort(fleet) is { } drained
-            ? Message.Of("undrain_working", $"A drained server works. To send users to it, run 'nexaloak undrain {drained.Name:server}'.")
+            ? Message.Of("undrain_working", $"A drained server works. To send users to it, run "
+                + $"'nexaloak servers undrain {drained.Name:server}'.")
             : Message.Of("resume_dns", $"Fix the cause to resume DNS updates.");
 
     private static string? NoteOf(FleetData fleet, ServerSummary server) => fleet.Names.Notes

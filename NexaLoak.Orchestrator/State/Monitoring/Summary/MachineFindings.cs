@@ -54,7 +54,7 @@ internal static class MachineFindings
             ? Message.Of("server_deleted", $"{machine.Name:server} was deleted: {Words.Sentence(machine.Failure):error}")
             : Message.Of("server_not_created", $"{machine.Name:server} was not created: {Words.Sentence(machine.Failure):error}"),
         Message.Of("retry_provisioning",
-            $"If the fleet does not retry within minutes, fix the cause. 'nexaloak provision' retries immediately."));
+            $"If the fleet does not retry within minutes, fix the cause. 'nexaloak servers provision' retries immediately."));
 
     private static IEnumerable<Verdict> Held(FleetData fleet, long nowUnixMs) =>
         from node in fleet.Nodes.Values

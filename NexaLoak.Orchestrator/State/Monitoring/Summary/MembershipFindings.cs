@@ -39,7 +39,8 @@ internal static class MembershipFindings
             0,
             Message.Of("no_updates", $"They keep running, but receive no updates."),
             Message.Of("remove_or_confirm",
-                $"Remove those that you no longer control with 'nexaloak remove NAME --seized', then run 'nexaloak confirm'.")),
+                $"Remove those that you no longer control with 'nexaloak servers remove NAME --seized', then run "
+                    + $"'nexaloak servers confirm'.")),
     ];
 
     private static IEnumerable<Verdict> Contests(FleetData fleet) =>
@@ -52,7 +53,7 @@ internal static class MembershipFindings
             offer.ContestedUnixMs,
             Message.Of("join_token_spent", $"The token was already used from {offer.UsedFrom:address}, and is no longer valid."),
             Message.Of("remove_if_foreign",
-                $"If the server at {offer.UsedFrom:address} is not yours, run 'nexaloak remove {offer.Node:server} --seized'."));
+                $"If the server at {offer.UsedFrom:address} is not yours, run 'nexaloak servers remove {offer.Node:server} --seized'."));
 
     private static IEnumerable<Verdict> PausedRemovals(FleetData fleet) =>
         from node in fleet.Nodes.Values
@@ -62,7 +63,7 @@ internal static class MembershipFindings
             Message.Of("removal_paused", $"The removal of {node.Name:server} is paused"),
             0,
             Message.Of("removal_continues", $"The removal continues when another server can take the users."),
-            Message.Of("cancel_removal", $"To cancel the removal, run 'nexaloak undrain {node.Name:server}'."));
+            Message.Of("cancel_removal", $"To cancel the removal, run 'nexaloak servers undrain {node.Name:server}'."));
 
     private static IEnumerable<Verdict> Leaving(FleetData fleet, NodeView view)
     {
@@ -76,7 +77,7 @@ internal static class MembershipFindings
                 (fleet.Server(first).LeavesAt - fleet.Server(first).DrainedSince ?? 0) + ChangeMs,
                 fleet.Membership.Votes(first)
                     ? Message.Of("free_vote", $"{first.Name:server} keeps its vote until the fleet has a majority without it. "
-                        + $"Start the voters that are down, or add one with 'nexaloak admit'.")
+                        + $"Start the voters that are down, or add one with 'nexaloak servers admit'.")
                     : Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs),
         ];
     }

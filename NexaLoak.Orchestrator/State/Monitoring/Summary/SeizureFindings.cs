@@ -38,7 +38,7 @@ internal static class SeizureFindings
                 Message.Of("exit_follows_majority", $"An exit node stays with a majority of its old voters while those run."),
                 Message.Of(
                     "rejoin_exits",
-                    $"Remove every compromised server. Then run 'nexaloak rejoin {view.Name:server}' on your own machine."
+                    $"Remove every compromised server. Then run 'nexaloak servers rejoin {view.Name:server}' on your own machine."
                 )
             );
         }
@@ -86,7 +86,7 @@ internal static class SeizureFindings
                     Leaks.AreRecorded(fleet) ? "" : Message.Of("finish_upgrade", $"Run 'nexaloak upgrade finish'."),
                     Message.Of(
                         "preview_renewal",
-                        $"See what a renewal costs users with 'nexaloak users bulk renew --exposed --days 7 --dry-run'."
+                        $"See what a renewal costs users with 'nexaloak users bulk rotate-links --exposed --grace-days 7 --dry-run'."
                     )
                 )
             );
@@ -105,7 +105,7 @@ internal static class SeizureFindings
                 Message.Of(
                     "send_new_urls",
                     $"Send these users their new URLs. To revoke both the old and the new ones, "
-                        + $"run 'nexaloak users bulk renew --exposed --days 0'."
+                        + $"run 'nexaloak users bulk rotate-links --exposed --grace-days 0'."
                 )
             );
         }

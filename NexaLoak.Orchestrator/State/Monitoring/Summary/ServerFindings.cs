@@ -68,7 +68,7 @@ internal static class ServerFindings
             Whereabouts(fleet, [server])),
         Message.Of("name_new_address",
             $"Start {server.Name:server} if it is off. If it does not report a new address within a minute, "
-            + $"run 'nexaloak address set {server.Name:server}=ADDRESS'."));
+            + $"run 'nexaloak servers address set {server.Name:server}=ADDRESS'."));
 
     private static Verdict Replaced(FleetData fleet, NodeView view, List<ServerSummary> servers) => new Wait(
         Message.Of("servers_crashed", $"{Names(servers):servers} {Have(servers)} crashed"),
@@ -77,7 +77,7 @@ internal static class ServerFindings
             Message.Of("replacement_planned", $"The fleet provisions a replacement if the outage continues.")),
         view.ProvisionAfterMs + ReplacementMs,
         Message.Of("repair_or_replace",
-            $"Repair {Names(servers):servers}, or run 'nexaloak replace NAME'. 'nexaloak clouds' shows what holds up an order."))
+            $"Repair {Names(servers):servers}, or run 'nexaloak servers replace NAME'. 'nexaloak clouds' shows what holds up an order."))
     {
         OverdueProblem = Message.Of("crashed_not_replaced", $"{Names(servers):servers} {Have(servers)} crashed, without a replacement"),
     }.At(view.NowUnixMs);
@@ -120,7 +120,7 @@ internal static class ServerFindings
             Message.Join(" ", Whereabouts(fleet, servers),
                 serving.Count == 0 ? "" : Message.Of("vpn_answers", $"The VPN service of {Names(serving):servers} answers.")),
             servers.TrueForAll(server => fleet.Membership.Unconfirmed.Contains(server.Name))
-                ? Message.Of("confirm_servers", $"After the restore, confirm {Names(servers):servers} with 'nexaloak confirm'.")
+                ? Message.Of("confirm_servers", $"After the restore, confirm {Names(servers):servers} with 'nexaloak servers confirm'.")
                 : Message.Of("check_servers", $"Check nexaloak and the network of {Names(servers):servers}."));
     }
 

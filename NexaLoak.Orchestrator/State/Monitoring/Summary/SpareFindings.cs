@@ -53,7 +53,10 @@ internal static class SpareFindings
                 "",
                 chosen.Length > 0
                     ? Message.Of("admit_or_repair", $"Run {AdmitCommand(fleet, chosen):command}, or repair {Names(lost):servers}.")
-                    : Message.Of("repair_or_add", $"Repair {Names(lost):servers}, or add another server and run 'nexaloak admit' for it."),
+                    : Message.Of(
+                        "repair_or_add",
+                        $"Repair {Names(lost):servers}, or add another server and run 'nexaloak servers admit' for it."
+                    ),
                 FindingCodes.VoterNotReplaced
             );
         }
@@ -76,7 +79,7 @@ internal static class SpareFindings
     {
         FleetNode? voter = fleet.ReachableVoters.FirstOrDefault(node => fleet.Server(node).CanLead);
         string ask = voter is null ? "" : $" --ask {voter.Profile.FleetAddress}";
-        string command = $"nexaloak admit {string.Join(' ', servers.Select(node => node.Name))}{ask}";
+        string command = $"nexaloak servers admit {string.Join(' ', servers.Select(node => node.Name))}{ask}";
         return Message.Join(
             " ",
             Message.Of("command_with_ca_key", $"'{command:command}' on the machine that holds ca.key"),

@@ -67,5 +67,5 @@ internal static class TakeoverFindings
     }
 
     private static Message Command(NodeView view, string voter) =>
-        Message.Of("take_over", $"If {voter:voter} stays down, run 'nexaloak takeover' on {view.Name:server}.");
+        Message.Of("take_over", $"If {voter:voter} stays down, run 'nexaloak node takeover' on {view.Name:server}.");
 }

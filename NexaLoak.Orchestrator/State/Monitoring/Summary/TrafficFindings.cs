@@ -27,7 +27,7 @@ internal static class TrafficFindings
             ),
             Message.Of(
                 "check_last_change",
-                $"Check the last change with 'nexaloak audit', and undo a bad config with 'nexaloak vpn rollback'. "
+                $"Check the last change with 'nexaloak admin audit', and undo a bad config with 'nexaloak vpn rollback'. "
                     + $"Otherwise test a link from the users' network: the domain or the servers may be blocked."
             ),
             FindingCodes.TrafficCollapsed
@@ -46,7 +46,8 @@ internal static class TrafficFindings
             Message.Of("report_ignored", $"That report was not counted."),
             Message.Of(
                 "remove_if_compromised",
-                $"If {server.Key:server} may be compromised, run 'nexaloak remove {server.Key:server} --seized', which also undoes its "
+                $"If {server.Key:server} may be compromised, run 'nexaloak servers remove {server.Key:server} --seized', "
+                    + $"which also undoes its "
                     + $"earlier reports."
             )
         );

@@ -8,7 +8,7 @@ internal static class VpnFindings
 {
     /// <summary>What starts the VPN services of a new fleet.</summary>
     public static readonly Message SetFirstDocument =
-        Message.Of("set_first_config", $"On a voter, run 'nexaloak certificate get --agree', 'nexaloak vpn example > service.json' "
+        Message.Of("set_first_config", $"On a voter, run 'nexaloak dns certificate enable --agree', 'nexaloak vpn example > service.json' "
         + $"and 'nexaloak vpn set service.json'.");
 
     /// <summary>Whether the node would run its VPN service if the fleet had a config for it.</summary>
@@ -48,7 +48,7 @@ internal static class VpnFindings
                     $"The new engine version failed: all servers keep {fleet.Engine.Name:engine}"), fleet.Engine.SinceUnixMs,
                 Words.Sentence(fleet.Engine.Failure),
                 Message.Of("choose_engine",
-                    $"Install another version, or cancel the update with 'nexaloak vpn engine \"{fleet.Engine.Name:engine}\"'."));
+                    $"Install another version, or cancel the update with 'nexaloak vpn engine use \"{fleet.Engine.Name:engine}\"'."));
         }
 
         if (view.IsFresh && AwaitsFirstDocument(fleet, view))

@@ -32,7 +32,15 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
             Of(fleet, fleet.Vpn),
             Of(fleet, fleet.LatestDocument),
             .. fleet.Mesh.IsOn
-                ? [new("the mesh's keys", "'nexaloak mesh off', then 'on'", 0, [Fingerprints.Of(fleet.Mesh.Keys.Secret.ToBase64())])]
+                ?
+                [
+                    new(
+                        "the mesh's keys",
+                        "'nexaloak mesh disable', then 'enable'",
+                        0,
+                        [Fingerprints.Of(fleet.Mesh.Keys.Secret.ToBase64())]
+                    ),
+                ]
                 : (Credential[])[],
             .. fleet.Guests.Values.Select(guest => new Credential(
                 $"the key of the external peer {guest.Name}",
@@ -43,7 +51,7 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
             )),
             .. fleet.Relays.Relays.Values.Select(relay => new Credential(
                 $"the keys of the relay {relay.Entry}",
-                "'nexaloak relay stop', then 'serve'",
+                "'nexaloak servers relays disable', then 'enable'",
                 0,
                 [Fingerprints.Of(relay.Secret.ToBase64())]
             )),
@@ -57,7 +65,7 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
         ulong[] values = secret?.Values is { } known ? Fingerprints.Unpack(known) : [Fingerprints.Of($"{name} {(ulong)since}")];
         if (name.StartsWith(SecretNames.AuthorityPrefix, StringComparison.Ordinal))
         {
-            string remedy = $"'nexaloak snapshot key' and a restore without the old CA, then 'nexaloak secrets remove {name}'";
+            string remedy = $"'nexaloak backup key' and a restore without the old CA, then 'nexaloak secrets remove {name}'";
             return new("the keys in the recovery file", remedy, since, values) { AuthorityRecord = name };
         }
 

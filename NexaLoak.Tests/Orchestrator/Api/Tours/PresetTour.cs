@@ -20,7 +20,7 @@ internal sealed class PresetTour : ITour
 
     public IEnumerable<TourStep> Steps(EmbeddedFleet fleet)
     {
-        yield return new(PresetOperations.Apply, Tls, Conflict) { Contains = "nexaloak certificate get --agree" };
+        yield return new(PresetOperations.Apply, Tls, Conflict) { Contains = "nexaloak dns certificate enable --agree" };
         yield return new(PresetOperations.Apply, Reality, Conflict) { Contains = "nexaloak vpn engine install" };
         yield return new(PresetOperations.Apply, """{ "name": "other" }""", Invalid);
         yield return new(PresetOperations.Apply, """{ "name": "tls", "target": "site.test" }""", Invalid);

@@ -107,7 +107,7 @@ internal sealed class ProvisioningTour : ITour
         {
             After = () => set.IsCompletedSuccessfully,
             IsDryRunOnly = true,
-            Contains = "nexaloak certificate stop",
+            Contains = "nexaloak dns certificate disable",
         };
         yield return new(CertificateOperations.StopRenewal) { Contains = "\"renewedBy\":null" };
     }

@@ -27,7 +27,7 @@ public sealed class ManageOnNodeTests
         Assert.That(await AskAsync("super/state?Password=passwd_showstate"), Does.StartWith("""200 {"PeerInfo":{"1":{"Name":"n1",""").And.Contains("99999"));
         Assert.That(
             await AskAsync("peer/add?Password=passwd_addpeer&NodeID=100&Name=Node_100&PubKey=DG%2FLq1bFpE%2F6109emAoO3iaC%2BshgWtdRaGBhW3soiSI%3D"),
-            Is.EqualTo("409 The mesh is off. Enable it with 'nexaloak mesh on'."));
+            Is.EqualTo("409 The mesh is off. Enable it with 'nexaloak mesh enable'."));
         Assert.That(await run.TerminateAsync(), Is.Zero);
         Assert.That(run.Output.Concat(run.Errors), Has.None.Contains("passwd_"));
 

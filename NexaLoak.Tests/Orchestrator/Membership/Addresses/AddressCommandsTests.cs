@@ -41,7 +41,7 @@ internal sealed class AddressCommandsTests
         Claim(1, "10.0.0.2");
         Assert.That(Move(At(1, "10.0.0.2")), Is.False);
         Verdict finding = AddressFindings.Of(Fleet, FleetBuilder.Time + 60_000).Single();
-        Assert.That(finding.You, Does.Contain("still lists n2").And.Contain("nexaloak address set"));
+        Assert.That(finding.You, Does.Contain("still lists n2").And.Contain("nexaloak servers address set"));
 
         Claim(2, "10.0.0.1");
         Assert.That(Move(At(1, "10.0.0.2"), At(2, "10.0.0.1")));

@@ -22,12 +22,16 @@ public sealed class SpareFindingsTests
     [TestCase(3, 0, "")]
     [TestCase(4, 1, "")]
     [TestCase(9, 2, "")]
-    [TestCase(4, 0, "The fleet has no spare voter. Run 'nexaloak admit n4 --ask 10.0.0.2:7401' on the machine that holds ca.key.")]
-    [TestCase(9, 0, "The fleet has no spare voter. Run 'nexaloak admit n4 n5 --ask 10.0.0.2:7401' on the machine that holds ca.key.")]
+    [TestCase(4, 0, "The fleet has no spare voter. Run 'nexaloak servers admit n4 --ask 10.0.0.2:7401' on the machine that holds ca.key.")]
+    [TestCase(
+        9,
+        0,
+        "The fleet has no spare voter. Run 'nexaloak servers admit n4 n5 --ask 10.0.0.2:7401' on the machine that holds ca.key."
+    )]
     [TestCase(
         9,
         1,
-        "The fleet has only 1 of 2 spare voters. Run 'nexaloak admit n5 --ask 10.0.0.2:7401' on the machine that holds ca.key."
+        "The fleet has only 1 of 2 spare voters. Run 'nexaloak servers admit n5 --ask 10.0.0.2:7401' on the machine that holds ca.key."
     )]
     public void It_asks_while_it_has_fewer_than_two_and_a_server_to_admit(int servers, int spares, string alert) =>
         Assert.That(Alerts(Fleet(servers, spares)), Is.EqualTo(alert));
@@ -41,9 +45,9 @@ public sealed class SpareFindingsTests
         string name = $"n{voters + 1}";
         Assert.That(
             Alerts(Joined(minutesAgo: 1)),
-            Does.Contain($"If 'nexaloak up' is still running, wait: it admits {name} itself. Otherwise run 'nexaloak admit {name} ")
+            Does.Contain($"If 'nexaloak up' is still running, wait: it admits {name} itself. Otherwise run 'nexaloak servers admit {name} ")
         );
-        Assert.That(Alerts(Joined(minutesAgo: 11)), Does.Contain($". Run 'nexaloak admit {name} ").And.Not.Contain("nexaloak up"));
+        Assert.That(Alerts(Joined(minutesAgo: 11)), Does.Contain($". Run 'nexaloak servers admit {name} ").And.Not.Contain("nexaloak up"));
 
         FleetData Joined(int minutesAgo) => Change(fleet, name, node => node with { RegisteredUnixMs = Now - (minutesAgo * 60_000L) });
     }

@@ -259,7 +259,7 @@ internal sealed class FleetSummaryTests
             FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Reachable),
             new Command { ReportDomain = new ReportDomain { Frozen = "No working address would be left." } });
 
-        Assert.That(DomainFindings.Of(fleet, View, []).Single().Remedy.Text, Does.Contain("'nexaloak undrain n1'"));
+        Assert.That(DomainFindings.Of(fleet, View, []).Single().Remedy.Text, Does.Contain("'nexaloak servers undrain n1'"));
         Assert.That(MembershipFindings.Of(fleet, View).Any(finding => finding.Problem.Code == "removal_paused"), Is.EqualTo(isLeaving));
     }
 

@@ -53,7 +53,7 @@ public sealed class CloudflareZoneTests
 
         IServiceDomain lost = new CloudflareServiceDomains(fixture.Client, Settings(fixture, id: null)).Find("vpn.example.net");
         Assert.That(async () => await lost.ListAsync(CancellationToken.None), Throws.TypeOf<DnsException>().With.Message.Contains(
-            "no zone of vpn.example.net").And.Message.Contains("'nexaloak dns retire vpn.example.net --leave-records'"));
+            "no zone of vpn.example.net").And.Message.Contains("'nexaloak dns remove vpn.example.net --leave-records'"));
     }
 
     private static CloudflareSettings Settings(EmulatorFixture fixture, string? id) =>

@@ -75,7 +75,7 @@ internal sealed class SiteMergerTests
     {
         using var files = new SiteFiles();
         files.Certificate.Pem = "";
-        Assert.That(() => files.Merge(), Throws.TypeOf<OperatorException>().With.Message.Contains("nexaloak certificate get"));
+        Assert.That(() => files.Merge(), Throws.TypeOf<OperatorException>().With.Message.Contains("nexaloak dns certificate enable"));
         files.Server = files.Server with { SiteSocket = "" };
         Assert.That(() => files.Merge(), Throws.TypeOf<OperatorException>().With.Message.Contains("\"run\": \"child\""));
     }

@@ -19,7 +19,7 @@ const steps: Record<Setup["steps"][number]["id"], [title: string, start: () => u
   voters: [
     t("Run three servers, so that one may fail"),
     addOwnServer,
-    t("A new server serves users at once. It votes only after 'nexaloak admit NAME' on the machine that has the fleet's keys."),
+    t("A new server serves users at once. It votes only after 'nexaloak servers admit NAME' on the machine that has the fleet's keys."),
   ],
   alerts: [t("Get alerts in Telegram"), setUpTelegram],
   backup: [t("Turn on backups"), createBackupKey],

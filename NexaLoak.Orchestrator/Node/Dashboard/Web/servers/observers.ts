@@ -56,7 +56,7 @@ const addProbe = () => ask({
     ({ name: values.text("name"), network: values.optional("network"), country: values.optional("country")?.toUpperCase() }),
   done: ({ token }) => ({
     title: t("Run this on that computer"),
-    content: [copyable(`nexaloak probe ${token}`), hint(t("It is shown only once."))],
+    content: [copyable(`nexaloak bans probes run ${token}`), hint(t("It is shown only once."))],
   }),
 });
 

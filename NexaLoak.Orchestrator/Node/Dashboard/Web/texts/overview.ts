@@ -1,10 +1,10 @@
 import type { Catalog } from "./translate.js";
 
 export const overview = {
-  "A new server serves users at once. It votes only after 'nexaloak admit NAME' on the machine that has the fleet's keys.": [
-    "Новый сервер сразу обслуживает пользователей. Голосовать он будет только после 'nexaloak admit NAME' на машине с ключами кластера.",
-    "سرور تازه فوراً خدمت می‌دهد. فقط پس از اجرای \u2066'nexaloak admit NAME'\u2069 روی دستگاه دارای کلیدهای ناوگان رأی می‌دهد.",
-    "新服务器会立即为用户服务。只有在存有集群密钥的机器上运行 'nexaloak admit NAME' 后，它才参与投票。",
+  "A new server serves users at once. It votes only after 'nexaloak servers admit NAME' on the machine that has the fleet's keys.": [
+    "Новый сервер сразу обслуживает пользователей. Голос он получит после 'nexaloak servers admit NAME' на машине с ключами кластера.",
+    "سرور تازه فوراً خدمت می‌دهد. فقط پس از اجرای \u2066'nexaloak servers admit NAME'\u2069 روی دستگاه دارای کلیدهای ناوگان رأی می‌دهد.",
+    "新服务器会立即为用户服务。只有在存有集群密钥的机器上运行 'nexaloak servers admit NAME' 后，它才参与投票。",
   ],
   "Add the first user": ["Добавить первого пользователя", "افزودن نخستین کاربر", "添加第一个用户"],
   "Announce": ["Объявить", "انتشار", "发布"],

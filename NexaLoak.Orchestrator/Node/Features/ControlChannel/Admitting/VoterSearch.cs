@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 
-/// <summary>Finds the voters from the operator's machine, which has only the directory that <c>nexaloak init</c> wrote.</summary>
+/// <summary>Finds the voters from the operator's machine, which has only the directory that <c>nexaloak node init</c> wrote.</summary>
 internal static class VoterSearch
 {
     /// <summary>

@@ -29,7 +29,7 @@ internal sealed class ServerFiles(string folder, ChildLauncher launcher, NodeUni
             throw new OperatorException(
                 $"{trace} already exists: this server is or was a member of a fleet. "
                     + $"Copy any backups in {Path.Combine(data, "backups")} first. "
-                    + $"To start over, run 'nexaloak remove NAME --wait 0' on a voter if the fleet still lists it, then {reset}.");
+                    + $"To start over, run 'nexaloak servers remove NAME --delay 0' on a voter if the fleet still lists it, then {reset}.");
         }
 
         if (unit is not null)

@@ -84,7 +84,7 @@ internal sealed partial class TakeoverService(
         return fleet.Nodes.GetValueOrDefault(self.Name) is { } node && KeyHolders.CanRead(fleet, node)
             ? voter
             : throw new OperatorException(
-                $"{self.Name} cannot read the fleet's secrets. Start {voter}, or restore a backup with 'nexaloak snapshot restore'."
+                $"{self.Name} cannot read the fleet's secrets. Start {voter}, or restore a backup with 'nexaloak backup restore'."
             );
     }
 

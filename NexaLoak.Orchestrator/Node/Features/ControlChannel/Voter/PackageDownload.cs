@@ -25,7 +25,7 @@ internal sealed class PackageDownload(
     /// <summary>The shell command that installs the package and joins. If this voter has no package, it only joins.</summary>
     public string CommandFor(string token, bool isForEntry)
     {
-        string join = $"nexaloak join {token}";
+        string join = $"nexaloak node join {token}";
         if (
             !package.IsAvailable
             || state.View.Fleet.Nodes.GetValueOrDefault(self.Name)?.Profile.FleetAddress is not { Length: > 0 } address

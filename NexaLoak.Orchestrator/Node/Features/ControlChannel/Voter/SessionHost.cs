@@ -64,7 +64,8 @@ internal sealed class SessionHost(
             { } node when state.View.Fleet.Membership.Unconfirmed.Contains(node.Name) =>
                 throw new RpcException(new Status(
                     StatusCode.Unavailable,
-                    "The fleet was restored from a backup. Confirm that this server is still yours: run 'nexaloak confirm' on a voter.")),
+                    "The fleet was restored from a backup. Confirm that this server is still yours: run "
+                        + "'nexaloak servers confirm' on a voter.")),
             { } node => node.Name,
         };
     }

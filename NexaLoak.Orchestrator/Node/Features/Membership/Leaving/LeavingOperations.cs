@@ -77,7 +77,7 @@ internal static class LeavingOperations
         string signature = request.Signature ?? "";
         if (signature.Length % 2 != 0 || !signature.All(char.IsAsciiHexDigit))
         {
-            throw OperatorException.Invalid("'signature' is not hexadecimal. Leave it out, or use 'nexaloak remove'.");
+            throw OperatorException.Invalid("'signature' is not hexadecimal. Leave it out, or use 'nexaloak servers remove'.");
         }
 
         // A crashed server has no users to wait for.

@@ -60,7 +60,7 @@ internal sealed class GuestService(FleetRequests requests)
 
     /// <summary>Chooses the gateway for a new external peer.</summary>
     public static FleetNode Gate(FleetData fleet) => !fleet.Mesh.IsOn
-        ? throw new OperatorException("The mesh is off. Enable it with 'nexaloak mesh on'.")
+        ? throw new OperatorException("The mesh is off. Enable it with 'nexaloak mesh enable'.")
         : fleet.Nodes.Values.Where(node => fleet.Server(node).CanBeGateway
                 && fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown) is { Key.IsEmpty: false, Trouble: "" })
             .MinBy(node => fleet.Guests.Values.Count(guest => guest.Gate == node.RaftId))

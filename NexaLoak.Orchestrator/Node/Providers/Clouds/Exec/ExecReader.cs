@@ -16,7 +16,8 @@ internal sealed class ExecReader : ICloudReader
         site.Cluster,
         site.Files.GetValueOrDefault(section.Text(Key))
             ?? throw section.Error(
-                Key, "the script's content is missing. Set the cloud config with 'nexaloak clouds FILE', which uploads the script too."),
+                Key, "the script's content is missing. Set the cloud config with 'nexaloak clouds set FILE', "
+                    + "which uploads the script too."),
         CloudMark.ReadRegions(section, "anywhere"),
         section.Number("monthly", 0, MostMonthly) * 100L,
         section.Flag("addresses", fallback: false))

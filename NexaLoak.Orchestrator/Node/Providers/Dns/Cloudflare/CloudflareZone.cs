@@ -67,7 +67,7 @@ internal sealed class CloudflareZone
         throw new DnsException(DnsFailure.NotFound, _candidates is [var only]
             ? $"Cloudflare shows no zone {only} to the token in {_client.TokenSource}: check the zone's name, and that the token may read it (Zone:Read)."
             : $"Cloudflare shows no zone of {Name} to the token in {_client.TokenSource}. Give the token Zone:Read and DNS:Edit for that "
-                + $"zone, or retire the name: 'nexaloak dns retire {Name} --leave-records'.");
+                + $"zone, or retire the name: 'nexaloak dns remove {Name} --leave-records'.");
     }
 
     /// <summary>Looks the zone up again next time: it may have been deleted and made anew.</summary>

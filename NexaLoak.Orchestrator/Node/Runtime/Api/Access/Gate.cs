@@ -59,7 +59,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
         if (!context.Request.IsHttps && !IsLoopback(context))
         {
             return RefuseAsync(context, ApiError.Forbidden,
-                "This token was sent over unencrypted HTTP and may be compromised. Revoke it with 'nexaloak tokens remove NAME'. "
+                "This token was sent over unencrypted HTTP and may be compromised. Revoke it with 'nexaloak admin tokens remove NAME'. "
                     + "Enable TLS (api.certificate, api.key) or use an SSH tunnel.");
         }
 

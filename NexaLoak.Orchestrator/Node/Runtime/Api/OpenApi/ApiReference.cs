@@ -9,7 +9,7 @@ namespace NexaLoak.Orchestrator.Api.OpenApi;
 internal static class ApiReference
 {
     private const string Usage =
-        "Manages a VPN fleet. Send requests to any voter. Create a token with 'nexaloak tokens add NAME --scope SCOPES'.";
+        "Manages a VPN fleet. Send requests to any voter. Create a token with 'nexaloak admin tokens add NAME --scope SCOPES'.";
 
     /// <summary>Adds the routes.</summary>
     public static void MapApiDocument(this IEndpointRouteBuilder routes)

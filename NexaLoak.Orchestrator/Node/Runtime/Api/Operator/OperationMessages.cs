@@ -12,11 +12,18 @@ namespace NexaLoak.Orchestrator.Api.Operator;
 internal static class OperationMessages
 {
     /// <summary>The v2 request, with each field in the path, the query or the body.</summary>
-    public static HttpRequestMessage CreateRequest(ApiOperation operation, object request, bool isDryRun)
+    public static HttpRequestMessage CreateRequest(ApiOperation operation, object request, bool isDryRun) =>
+        CreateRequest(ApiV2.Prefix, operation.Route, FieldsOf(request, operation.RequestType), operation.HasJsonBody, isDryRun);
+
+    /// <summary>The fields of a record that are not <c>null</c>.</summary>
+    public static JsonObject FieldsOf(object request, JsonTypeInfo type) =>
+        JsonSerializer.SerializeToNode(request, ForClient(type))!.AsObject();
+
+    /// <summary>A request for a route of either version.</summary>
+    public static HttpRequestMessage CreateRequest(string prefix, HttpRoute route, JsonObject fields, bool hasJsonBody, bool isDryRun)
     {
-        JsonObject fields = JsonSerializer.SerializeToNode(request, ForClient(operation.RequestType))!.AsObject();
-        string path = ApiV2.Prefix + operation.Route.Path;
-        foreach (string name in operation.Route.Parameters)
+        string path = prefix + route.Path;
+        foreach (string name in route.Parameters)
         {
             // An empty segment would select another route.
             string value = $"{fields[name]}".NullIfEmpty() ?? throw OperatorException.Invalid($"The {name} must not be empty.");
@@ -25,8 +32,8 @@ internal static class OperationMessages
         }
 
         QueryString query = isDryRun ? QueryString.Create(DryRunFlag.Name, "true") : QueryString.Empty;
-        var method = HttpMethod.Parse(operation.Route.Method);
-        if (operation.HasJsonBody)
+        var method = HttpMethod.Parse(route.Method);
+        if (hasJsonBody)
         {
             return new(method, path + query.ToUriComponent())
             {

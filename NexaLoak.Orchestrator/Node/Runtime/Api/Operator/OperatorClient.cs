@@ -125,7 +125,9 @@ internal sealed class OperatorClient : IDisposable
         (new(handler) { BaseAddress = new Uri(api, $"{CommandRoutes.Prefix}/"), Timeout = Timeout.InfiniteTimeSpan },
             patience ?? UsualPatience);
 
-    private Task<string> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) => SendAsync(request, content => content.ReadAsStringAsync(cancellationToken), cancellationToken);
+    /// <summary>Sends a request, and returns the answer's text.</summary>
+    public Task<string> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+        SendAsync(request, content => content.ReadAsStringAsync(cancellationToken), cancellationToken);
 
     private async Task<T> SendAsync<T>(HttpRequestMessage request, Func<HttpContent, Task<T>> read, CancellationToken cancellationToken)
     {
@@ -189,7 +191,8 @@ internal sealed class OperatorClient : IDisposable
         _ when !OperatorSocket.Fits(_socket) => $"{_socket} is too long a path for a socket, so the node runs without one. "
             + "Move dataDirectory to a shorter path, and restart the node.",
         _ when !File.Exists(_socket) => $"{_socket} does not exist: no node runs on this data directory. "
-            + "Start it with 'systemctl start nexaloak' or, without the package, 'nexaloak serve --config FILE'.",
-        _ => $"Cannot reach the node at {_socket}: {error.Message} Check that 'nexaloak serve' is running, and run the command as root.",
+            + "Start it with 'systemctl start nexaloak' or, without the package, 'nexaloak node serve --config FILE'.",
+        _ => $"Cannot reach the node at {_socket}: {error.Message} Check that 'nexaloak node serve' is running, "
+            + $"and run the command as root.",
     };
 }

@@ -162,7 +162,7 @@ internal sealed class UserService(
     {
         if (request.GraceDays is < 0 or > MaxGraceDays)
         {
-            throw OperatorException.Invalid($"'graceDays' (--days) must be 0 to {MaxGraceDays}.");
+            throw OperatorException.Invalid($"'graceDays' (--grace-days) must be 0 to {MaxGraceDays}.");
         }
 
         FleetUser user = await FindAsync(request.Name, cancellationToken);

@@ -38,7 +38,7 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
         {
             throw new OperatorException(
                 "The VPN config uses ${tls}, and the fleet has no certificate for its domain. On a voter, get one with "
-                    + "'nexaloak certificate get --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'.");
+                    + "'nexaloak dns certificate enable --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'.");
         }
 
         string prefix = Path.Combine(site.RuntimeDirectory, PrefixOf(content));

@@ -30,7 +30,7 @@ internal sealed class ServedConfiguration(FleetState state, VpnReporter reporter
         {
             throw new OperatorException(
                 "This node does not manage its server's VPN service (vpn.run), so it does not have its configuration. "
-                    + "Use --operator to show the fleet's VPN config template.");
+                    + "Use --template to show the fleet's VPN config template.");
         }
 
         try

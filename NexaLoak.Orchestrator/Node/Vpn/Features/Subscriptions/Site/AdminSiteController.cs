@@ -42,7 +42,7 @@ internal sealed class AdminSiteController(
         {
             throw new OperatorException(
                 $"Exit nodes hold a certificate that is valid for {name}, so they could take a bot's token. "
-                    + "Choose an admin name that 'nexaloak certificate' does not cover."
+                    + "Choose an admin name that 'nexaloak dns certificate' does not cover."
             );
         }
 

@@ -130,7 +130,7 @@ internal static class SiteMerger
         {
             throw new OperatorException(
                 "The config uses the node's site, and the fleet has no certificate for its domain. On a voter, get one with "
-                    + "'nexaloak certificate get --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'."
+                    + "'nexaloak dns certificate enable --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'."
             );
         }
     }

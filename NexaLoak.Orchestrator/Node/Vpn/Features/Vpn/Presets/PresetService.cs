@@ -106,7 +106,7 @@ internal sealed class PresetService(
             yield return Message.Of(
                 "preset_needs_certificate",
                 $"Subscriptions need a certificate for the domain: get one in the dashboard's settings, "
-                    + $"run 'nexaloak certificate get --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'."
+                    + $"run 'nexaloak dns certificate enable --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'."
             );
         }
     }

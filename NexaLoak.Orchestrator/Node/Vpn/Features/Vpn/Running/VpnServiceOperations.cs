@@ -54,7 +54,9 @@ internal static class VpnServiceOperations
     {
         if (fleet.FindServer(server) is { RunsEngine: false })
         {
-            throw new OperatorException($"{server} is an entry server, which runs no VPN service. Use 'nexaloak drain' or 'undrain'.");
+            throw new OperatorException(
+                $"{server} is an entry server, which runs no VPN service. Use 'nexaloak servers drain' or 'undrain'."
+            );
         }
 
         if (verb == "restart" && UnreachedServers.In(fleet).Contains(server))
