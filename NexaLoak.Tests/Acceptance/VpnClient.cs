@@ -99,6 +99,7 @@ internal sealed class VpnClient : IDisposable
         }
 
         Assert.That($"{link.Scheme} {query["type"]}", Is.AnyOf("vless tcp", "vless ws"), "the test client reads no other links");
+        string encryption = query["encryption"] ?? "none";
         string alpn = query["alpn"] is { } names ? string.Join(',', names.Split(',').Select(name => $"\"{name}\"")) : "";
         return $$"""
             {
@@ -107,7 +108,7 @@ internal sealed class VpnClient : IDisposable
                 "protocol": "vless",
                 "settings": { "vnext": [{
                   "address": "{{address}}", "port": {{link.Port}},
-                  "users": [{ "id": "{{link.UserInfo}}", "encryption": "{{query["encryption"]}}", "flow": "{{query["flow"]}}" }]
+                  "users": [{ "id": "{{link.UserInfo}}", "encryption": "{{encryption}}", "flow": "{{query["flow"]}}" }]
                 }] },
                 "streamSettings": {
                   "network": "{{query["type"]}}", "wsSettings": { "path": "{{query["path"]}}" },
