@@ -98,6 +98,16 @@ public sealed class UserRulesTests
             new KeptAccess(root, FleetUsers.None.Set(now), 0).Allows(Label(Anna with { Groups = before }), inbound);
     }
 
+    [TestCase("outboundTag", "BLOCK", "Write 'block'")]
+    [TestCase("inboundTag", "premium", "nothing has the tag 'premium'")]
+    [TestCase("inboundTag", "vip", null)]
+    public void A_tag_that_nothing_has_is_reported(string key, string tag, string? warning)
+    {
+        JsonObject root = Config("anna");
+        UserRules.In(root).First()[key] = tag;
+        Assert.That(UnknownTags.Warnings(root), warning is null ? Is.Empty : Has.One.Contains(warning));
+    }
+
     [Test]
     public void The_label_in_the_access_log_finds_its_user() =>
         Assert.That(UserLookup.Find(FleetUsers.None.Set(Anna), Label(Anna))?.Name, Is.EqualTo("anna"));

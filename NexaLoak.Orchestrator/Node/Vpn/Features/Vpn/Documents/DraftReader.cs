@@ -50,7 +50,7 @@ internal sealed class DraftReader(VpnConfigurator configurator, GeoFileFinder ge
             new VpnDocument { Text = text.Text, Inputs = inputs },
             (document with { Inputs = inputs }).With(values),
             values,
-            [.. WarnOfLocalFiles(root), .. UserRules.Warnings(root, fleet.Users)]
+            [.. WarnOfLocalFiles(root), .. UnknownTags.Warnings(root), .. UserRules.Warnings(root, fleet.Users)]
         );
     }
 
