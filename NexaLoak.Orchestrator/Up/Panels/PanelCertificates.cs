@@ -34,7 +34,13 @@ internal static class PanelCertificates
                 {
                     using var certificate = X509Certificate2.CreateFromPem(chain, key);
                     string[] names = DomainCertificates.NamesOf(certificate);
-                    bool isOwn = DomainCertificates.Matches(names, domain) && certificate.Subject != certificate.Issuer;
+                    bool isIssued = names.Length > 0 && certificate.Subject != certificate.Issuer;
+                    bool isOwn = isIssued && DomainCertificates.Matches(names, domain);
+                    if (isIssued && !isOwn && setup.Subscription is { Host: "" } old && old.Certificate == item.Text("certificateFile"))
+                    {
+                        setup.Subscription = old with { Host = names[0].Replace('*', 'a') };
+                    }
+
                     if (!isOwn || names.Any(name => !DomainCertificates.Matches([domain, $"*.{domain}"], name)))
                     {
                         // One file may hold both the chain and the key.
@@ -42,12 +48,13 @@ internal static class PanelCertificates
                         withoutKey.ImportFromPem(chain);
                         chain = withoutKey.ExportCertificatePems();
 
-                        // Xray chooses the first that matches, and the very first for a client that sends no name.
+                        // Xray chooses the first that matches, so the fleet's takes over once it has the name. Apps may pin any other.
                         var copy = new JsonObject { ["certificate"] = new JsonArray(chain), ["key"] = new JsonArray(key) };
-                        items.Insert(isOwn ? items.Count : items.IndexOf(own), copy);
+                        items.Insert(isIssued ? items.Count : items.IndexOf(own), copy);
                         (isOwn || certificate.NotAfter > DateTime.Now.AddYears(1) ? setup.Notes : setup.Losses).Add(
                             $"The certificate for {Words.List([.. names.DefaultIfEmpty("an address")])} is copied, but expires on "
-                                + $"{certificate.NotAfter:yyyy-MM-dd}. The fleet renews only that of its --domain, {domain}."
+                                + $"{certificate.NotAfter:yyyy-MM-dd}. The fleet renews only those of its own names"
+                                + (isIssued ? ": use that name as --domain, or add it later with 'nexaloak dns add'." : ".")
                         );
                     }
                 }

@@ -38,9 +38,24 @@ internal static partial class ServerSettings
                 .SelectMany(item =>
                     names.TryGetValue(item, out string? name)
                         ? [name]
-                        : names.Where(user => UserRules.MatchesPattern(item, user.Key)).Select(user => user.Value).DefaultIfEmpty(item)
+                        : names
+                            .Where(user => UserRules.MatchesPattern(item, user.Key))
+                            .Select(user => user.Value)
+                            .DefaultIfEmpty(Unmatched(item))
                 )
                 .ToJson();
+        }
+
+        // Marzban's engine knows a user only as ID.NAME. The bare name would start to match in the fleet.
+        string Unmatched(string item)
+        {
+            if (!names.Values.Contains(item, StringComparer.OrdinalIgnoreCase))
+            {
+                return item;
+            }
+
+            setup.Notes.Add($"The user '{item}' of a rule matches nobody in the panel. It becomes '0.{item}', which stays without effect.");
+            return $"0.{item}";
         }
     }
 

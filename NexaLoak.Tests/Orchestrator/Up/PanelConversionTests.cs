@@ -1,5 +1,11 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Up.Panels;
 using NUnit.Framework;
 
@@ -44,6 +50,41 @@ public sealed class PanelConversionTests
     {
         using var panel = new SamplePanel(PanelSearch.Xui, "UPDATE inbounds SET node_id = 1 WHERE id = 2;");
         Assert.That((await panel.ReadAsync()).Review.Losses, Has.One.Contains("on another server"));
+    }
+
+    [Test]
+    public async Task A_rule_matches_the_users_that_it_matched_in_Marzban()
+    {
+        using var panel = new SamplePanel(PanelSearch.Marzban);
+        JsonObject config = PanelLinks.ParseObject(Encoding.UTF8.GetString(panel.Files[PanelFile.MarzbanConfig]));
+        config["routing"]!["rules"]![0]!["user"] = new JsonArray("anna", "2.ben", "regexp:cora$");
+        panel.Files[PanelFile.MarzbanConfig] = Encoding.UTF8.GetBytes(config.ToJsonString());
+
+        (PanelSnapshot snapshot, _, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(UserRules.NamesIn(snapshot.Setup.Config), Is.EqualTo(["0.anna", "ben", "cora"]));
+        Assert.That(review.Notes, Has.One.Contains("matches nobody"));
+    }
+
+    [Test]
+    public async Task A_certificate_for_another_name_yields_to_the_fleets_and_names_the_subscriptions()
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=other.example.org", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddDnsName("other.example.org");
+        request.CertificateExtensions.Add(names.Build());
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        using X509Certificate2 issued = request.Create(new("CN=CA"), X509SignatureGenerator.CreateForECDsa(key), now, now.AddDays(90), [1]);
+        panel.Files["fullchain.pem"] = Encoding.UTF8.GetBytes(issued.ExportCertificatePem());
+        panel.Files["privkey.pem"] = Encoding.UTF8.GetBytes(key.ExportPkcs8PrivateKeyPem());
+
+        (_, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(conversion.Config.Split("BEGIN CERTIFICATE")[0], Does.Contain("${tls}"));
+        Assert.That(review.Kept, Has.One.Contains("https://other.example.org:2096/"));
+        Assert.That(review.Losses, Has.One.Contains("as --domain"));
     }
 
     [Test]
