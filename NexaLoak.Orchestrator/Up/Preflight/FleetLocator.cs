@@ -25,13 +25,16 @@ internal static class FleetLocator
             return (directory, named);
         }
 
-        string[] shown = request.Directory is null && directory.Read() is null ? [.. clusters.OfType<string>()] : [];
+        bool isUnknown = request.Directory is null && directory.Read() is null;
+        string[] shown = isUnknown ? [.. clusters.OfType<string>()] : [];
         foreach (FleetProfile? profile in profiles ?? FleetProfile.ListNames().Select(FleetProfile.Load))
         {
             if (profile?.FleetDirectory is { } location)
             {
                 var other = new FleetDirectory(location);
-                if (other.Location == directory.Location || (shown.Length > 0 && shown.Contains(other.Read()?.Cluster)))
+                bool isSame =
+                    shown.Length > 0 ? shown.Contains(other.Read()?.Cluster) : isUnknown && profile.CurrentDomain == request.Domain;
+                if (other.Location == directory.Location || isSame)
                 {
                     return (other, profile);
                 }
