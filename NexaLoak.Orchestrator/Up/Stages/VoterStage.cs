@@ -50,7 +50,9 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
             if (chosen.Length > 0)
             {
                 await admitter.AdmitAsync(chosen, cancellationToken);
-                progress.Detail($"admitted {string.Join(", ", chosen.Select(server => server.Name))}");
+                progress.Detail(
+                    $"admitted {string.Join(", ", chosen.Select(server => server.Name))}; waiting for the fleet to assign the roles"
+                );
             }
 
             // Nobody gets a vote until that standby returns or is replaced.

@@ -15,6 +15,7 @@ internal sealed class OldLinkTally(AccessSetup setup, long nowUnixMs)
     private int _loseAll;
     private int _loseSome;
     private int _unknown;
+    private bool _assumesHost;
 
     /// <summary>How many users lose links, and why; <c>null</c> if none does.</summary>
     public string? Losses =>
@@ -29,6 +30,12 @@ internal sealed class OldLinkTally(AccessSetup setup, long nowUnixMs)
         if (Losses is { } losses)
         {
             yield return $"{losses} Add the panel's inbounds with 'nexaloak vpn set', or send these users their new links.";
+        }
+
+        if (_assumesHost && _loseAll < _users)
+        {
+            yield return "The file lacks the host name of the old links. They work only if it leads to the fleet: see 'nexaloak dns add'. "
+                + "Old subscription URLs also need an inbound on the panel's port.";
         }
 
         if (_unknown > 0)
@@ -51,6 +58,7 @@ internal sealed class OldLinkTally(AccessSetup setup, long nowUnixMs)
         string?[] results = [.. links.Where(link => link.Length > 0).Select(link => _check.WhyRejected(link, user))];
         bool losesAny = results.Any(reason => reason is not null);
         _reasons.UnionWith(results.OfType<string>());
+        _assumesHost |= links.Any(link => link.Contains(OldLinkCheck.AnyHost, StringComparison.Ordinal));
         _users++;
         _loseAll += losesAny && !results.Contains(null) ? 1 : 0;
         _loseSome += losesAny && results.Contains(null) ? 1 : 0;

@@ -23,8 +23,8 @@ internal static class PresetNotes
 
         if (Inbounds(current).Any(inbound => RealityKey.SettingsOf(inbound) is { } old && old.Text("privateKey") != "${reality}"))
         {
-            yield return "The current VPN config reads its REALITY key from a file, and the preset uses the fleet's. "
-                + "Links stay valid only if you import that file: 'nexaloak vpn key import --file FILE'.";
+            yield return "The current VPN config has a REALITY key of its own, and the preset uses the fleet's. "
+                + "Links stay valid only if you import that key: 'nexaloak vpn key import --file FILE'.";
         }
 
         if (reality["minClientVer"] is not null)
