@@ -291,7 +291,8 @@ internal static class UpCommand
             Keys = keys,
             Backup = backup,
             BackupDirectory = backup is null ? "." : Path.GetDirectoryName(Path.GetFullPath(arguments.GetValue(Restore)!))!,
-            ReplacesPanel = arguments.GetValue(ReplacePanel) && !arguments.GetValue(DryRun),
+            ReplacesPanel = arguments.GetValue(ReplacePanel),
+            IsDryRun = arguments.GetValue(DryRun),
             VpnPort = arguments.GetValue(VpnPort),
             Token =
                 arguments.GetValue(TokenFile) is { } file

@@ -154,11 +154,7 @@ internal sealed class FleetDirectory(string location)
     public void MarkPanelUsers(IEnumerable<string> users) => AddToList("panel-users", users);
 
     /// <summary>Records that no takeover is pending.</summary>
-    public void ForgetPanel()
-    {
-        File.Delete(PathOf("panel"));
-        File.Delete(PathOf("panel-users"));
-    }
+    public void ForgetPanel() => File.Delete(PathOf("panel"));
 
     /// <summary>Records that <c>up</c> has added a user.</summary>
     public void MarkAdded(string user) => AddToList("added-users", [user]);

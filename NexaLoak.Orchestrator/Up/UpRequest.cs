@@ -20,8 +20,11 @@ internal sealed record UpRequest(IReadOnlyList<SshTarget> Targets, string Domain
     /// <summary>A private directory on this machine that is deleted after the run.</summary>
     public string Scratch { get; init; } = "";
 
-    /// <summary>Whether the operator has agreed in advance to replace a panel, and this is no dry run.</summary>
+    /// <summary>Whether the operator has agreed in advance to replace a panel.</summary>
     public bool ReplacesPanel { get; init; }
+
+    /// <summary>Whether only the checks run.</summary>
+    public bool IsDryRun { get; init; }
 
     /// <summary>The TCP port of the VPN service.</summary>
     public int? VpnPort { get; init; }

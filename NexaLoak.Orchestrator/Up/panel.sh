@@ -84,6 +84,7 @@ give_back() {
     timeout 10 nexaloak vpn stop "$1" --config /etc/nexaloak/nexaloak.json >/dev/null || deadline=0
     while engine_runs && ((SECONDS < deadline)); do sleep 0.1; done
     if engine_runs; then systemctl stop nexaloak nexaloak-data-plane; fi
+    rm -f "$replaced"
     "${manager/systemd/systemctl}" "$action" "$name" >/dev/null
 }
 

@@ -55,6 +55,10 @@ public sealed class PanelTakeoverTests
         );
         await panel.WaitForOwnerAsync(isFleet: false);
         await panel.AssertServedByAsync(panel.Server);
+
+        await panel.Workstation.RunAsync($"{PanelServer.Command} --force");
+        await panel.WaitForOwnerAsync(isFleet: true);
+        await panel.AssertServedByAsync(panel.Server);
     }
 
     [Test]

@@ -30,12 +30,24 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
     )
     {
         ServerFacts server = Array.Find(servers, one => one.Node?.Name == FleetDirectory.Founder) ?? servers[0];
+        string? running = server.All("panel").ToArray() is [var only] ? only : null;
+        bool isNew = server.Node is null && !directory.IsFounded && request.Cluster is null;
+
+        // The operator may have gone back to the panel.
+        bool isRepeated = server.Node?.Name == FleetDirectory.Founder && directory.PendingPanel is null && request.ReplacesPanel;
         string? description =
-            server.Node is not null ? directory.PendingPanel
-            : !directory.IsFounded && request.Cluster is null && server.All("panel").ToArray() is [var only] ? only
-            : null;
+            isNew || isRepeated ? running
+            : server.Node is null ? null
+            : directory.PendingPanel;
         if (description is null)
         {
+            if (isNew && request.ReplacesPanel && !server.Has("panel"))
+            {
+                obstacles.Add(
+                    $"{server.Host} runs neither 3x-ui nor Marzban. Start the panel and name its server first, or omit {Option}."
+                );
+            }
+
             return null;
         }
 
@@ -46,18 +58,19 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
             obstacles.Add($"A takeover keeps the config of {service.Kind}, which needs Xray. Leave out --preset and --allow-v2ray.");
         }
 
-        if (server.IsLocal && request.ReplacesPanel)
+        if (server.IsLocal && request is { ReplacesPanel: true, IsDryRun: false })
         {
             await service.Server.StepAsync("install SQLite", ["install_sqlite"], "", cancellationToken);
         }
 
-        return server.Has("panel-replaced") ? plan : await obstacles.TryAsync(ReadAsync) ?? plan;
+        return server.Has("panel-replaced") && running is null ? plan : await obstacles.TryAsync(ReadAsync) ?? plan;
 
         async Task<PanelPlan?> ReadAsync()
         {
             PanelSnapshot snapshot = await plan.TakeSnapshotAsync(cancellationToken);
             var conversion = await PanelConversion.RunAsync(snapshot, plan.Workspace, server, request, obstacles, cancellationToken);
             var review = new PanelReview(snapshot, conversion, request.Domain, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            review.Losses.AddRange(isRepeated ? ["The panel's config replaces the fleet's, with any changes that you made to that."] : []);
             return plan with { Content = (snapshot, conversion, review) };
         }
     }

@@ -16,11 +16,18 @@ internal static class PanelUsers
         OperatorClient node,
         ServerConnection server,
         FleetDirectory directory,
+        UpProgress progress,
         CancellationToken cancellationToken
     )
     {
         string[] names = [.. snapshot.Users.Where(user => user.Error is null).Select(user => user.Record.Name)];
-        await ChangeAsync(new BulkUsersRequest("delete"), directory.PanelUsers.Except(names).Intersect(await ListAsync()));
+        string[] gone = [.. directory.PanelUsers.Except(names).Intersect(await ListAsync())];
+        if (gone.Length > 0)
+        {
+            await ChangeAsync(new BulkUsersRequest("delete"), gone);
+            progress.Detail($"removed {Plural.Of(gone.Length, "user")} whom the panel has deleted since the last import");
+        }
+
         directory.MarkPanelUsers(names);
         var options = new UserImportRequest(Update: true);
         UserImportResponse result = await node.UploadAsync(TransferOperations.Import, options, snapshot.Archive, cancellationToken);

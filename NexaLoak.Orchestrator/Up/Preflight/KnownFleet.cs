@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -21,6 +22,9 @@ internal sealed record KnownFleet(string Directory, FleetIdentity? Identity, boo
 
     /// <summary>The VPN port of new servers.</summary>
     public int VpnPort { get; init; } = FleetPorts.Vpn;
+
+    /// <summary>The public ports of a running fleet's VPN config.</summary>
+    public IReadOnlyList<PortRange> ConfigPorts { get; init; } = [];
 
     /// <summary>The server whose panel this run replaces; <c>null</c> for none.</summary>
     public ServerFacts? PanelServer { get; init; }

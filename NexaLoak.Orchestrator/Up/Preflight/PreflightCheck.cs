@@ -1,5 +1,7 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Orchestrator.Recovery;
@@ -58,6 +60,11 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
 
         PanelPlan? panel = await PanelPlan.FindAsync(request, facts, directory, connections, obstacles, cancellationToken);
         panel?.Print(progress);
+        if (panel is null && Array.Find(facts, server => server.Node?.Name == FleetDirectory.Founder && server.Has("panel")) is { } both)
+        {
+            progress.Detail($"{both.Host} also runs a panel, which may have the VPN's ports. To replace it, add {PanelPlan.Option}.");
+        }
+
         int? fleetPort = voter?.Status.Nodes.FirstOrDefault(node => node.Name == voter.Value.Status.Node)?.ServicePort
             ?? facts.Select(server => server.Node?.VpnPort).FirstOrDefault(port => port is not null)
             ?? (int?)backup?.Configuration["vpn"]?["port"];
@@ -72,6 +79,10 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             Profile = known,
             VpnPort = fleetPort ?? panel?.Content?.Conversion.VpnPort ?? request.VpnPort ?? identity?.VpnPort ?? FleetPorts.Vpn,
             PanelServer = panel?.Server,
+            ConfigPorts =
+                voter is { Status.Vpn.Document: not null, Connection: var holder } && fleetPort is { } vpnPort
+                    ? await ReadPortsAsync(holder, vpnPort, cancellationToken)
+                    : [],
             GetsReserves = backup is null && panel is null && voter?.Status.Vpn?.Document is null && request.Preset != "tls",
             UsedNames =
             [
@@ -111,6 +122,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                 ChoosePackageAsync(request, [.. servers.Where(server => server.NeedsInstallation)], cancellationToken)
             ),
             Panel = panel,
+            ConfigPorts = fleet.ConfigPorts,
             NeedsCertificate =
                 voter is { Status.Picture.Fresh: true, Connection: var connection }
                     ? (await connection.AskJsonAsync(["certificate"], cancellationToken))["expiresAt"] is null
@@ -158,6 +170,12 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         }
 
         return await server.InspectAsync(target.IsLocal || request.Targets.Count == 1 ? request.Address : null, cancellationToken);
+    }
+
+    private static async Task<PortRange[]> ReadPortsAsync(ServerConnection voter, int vpnPort, CancellationToken cancellationToken)
+    {
+        string template = await voter.AskAsync(["vpn", "show", "--operator"], cancellationToken);
+        return [.. PublicPorts.Of(OperatorDocument.Parse(template, "the fleet's VPN config"), vpnPort, address: "").Distinct()];
     }
 
     // A running fleet knows its names. Until then, the founder's files have the only one.

@@ -34,6 +34,7 @@ internal static class ServerRequirements
                 .Where(port => port != fleet.VpnPort || (!hasPanel && service is null))
                 .Select(port => TakenPort(server, port, fleet)),
             fleet.GetsReserves && service is null ? TakenReserve(server, PresetReserves.PortBeside(fleet.VpnPort)) : null,
+            .. service is null && !hasPanel ? TakenConfigPorts(server, fleet) : [],
             OldData(server),
             Disk(server),
             DeniedPort(server, fleet.VpnPort),
@@ -95,6 +96,14 @@ internal static class ServerRequirements
                         : ""
                 )
             : null;
+
+    private static IEnumerable<string> TakenConfigPorts(ServerFacts server, KnownFleet fleet) =>
+        from range in fleet.ConfigPorts
+        from port in Enumerable.Range(range.First, range.Last - range.First + 1)
+        let process = server.ListenerOn(port, isUdp: range.Protocol == "udp")
+        where process is not null && (range.Protocol, port) != ("tcp", fleet.VpnPort)
+        select $"Port {port}/{range.Protocol} on {server.Host} is in use by {process.NullIfEmpty() ?? "another program"}, and the fleet's "
+            + "VPN config needs it. Stop it or move it to another port, or use another server.";
 
     private static string? TakenReserve(ServerFacts server, int port) =>
         (server.ListenerOn(port) ?? server.ListenerOn(port, isUdp: true)) is { } process

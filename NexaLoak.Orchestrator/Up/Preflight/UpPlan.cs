@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
@@ -45,6 +46,9 @@ internal sealed record UpPlan
 
     /// <summary>Whether the domain may have records for these servers that the fleet does not manage yet.</summary>
     public bool AdoptsRecords => Domain?.RecordsOf(Servers.SelectMany(server => server.Facts.AllAddresses)).Any() ?? Panel is not null;
+
+    /// <summary>The public ports of a running fleet's VPN config.</summary>
+    public IReadOnlyList<PortRange> ConfigPorts { get; init; } = [];
 
     /// <summary>The servers that have no node yet.</summary>
     public IEnumerable<PlannedServer> NewServers => Servers.Where(server => server.IsNew);

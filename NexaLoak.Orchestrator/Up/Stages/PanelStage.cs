@@ -2,7 +2,6 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -26,10 +25,13 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
     {
         if (panel.Content is var (snapshot, conversion, review))
         {
+            directory.MarkPanel(panel.Service.Description);
+
             // After an interruption, the fleet may have the ports without having passed the test.
             await panel.Service.GiveBackAsync(Server, cancellationToken);
             await node.CallAsync(VpnServiceOperations.Stop, new NameRequest(Server), cancellationToken);
-            progress.Detail(ImportReport.Summary(await CopyUsersAsync(snapshot, cancellationToken), isDryRun: false));
+            UserImportResponse first = await CopyUsersAsync(snapshot, cancellationToken);
+            progress.Detail($"the fleet has {first.Total - first.Skipped.Count} of the {Plural.Of(first.Total, "user")} of {Kind}");
             await SetConfigAsync(conversion, cancellationToken);
             await HandOverAsync(review.Probes, cancellationToken);
         }
@@ -39,7 +41,7 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
     }
 
     private Task<UserImportResponse> CopyUsersAsync(PanelSnapshot snapshot, CancellationToken cancellationToken) =>
-        PanelUsers.CopyAsync(snapshot, node, panel.Service.Server, directory, cancellationToken);
+        PanelUsers.CopyAsync(snapshot, node, panel.Service.Server, directory, progress, cancellationToken);
 
     private async Task SetConfigAsync(PanelConversion conversion, CancellationToken cancellationToken)
     {

@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Up.Preflight;
 
@@ -10,6 +11,7 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
     // A new server may first have to download the engine from a voter.
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan SettlingTimeout = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
     private string FirewallRemedy => $"Allow TCP ports {string.Join(", ", plan.Servers[0].Ports)} in the provider's firewall.";
 
@@ -83,6 +85,23 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
         };
     }
 
+    private async Task ReportIfClosedAsync(ServerStatus server, int port, CancellationToken cancellationToken)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(ConnectTimeout);
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(IPAddress.Parse(server.Address), port, deadline.Token);
+        }
+        catch (Exception error) when (error is SocketException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            progress.Detail(
+                $"This machine can't reach {server.Id} on TCP port {port}, which users need. Open it in the provider's firewall."
+            );
+        }
+    }
+
     private async Task ReportAsync(ServerStatus server, Uri? subscription, CancellationToken cancellationToken)
     {
         bool isFetched = subscription is not null && IsActive(server) && server.Through.Count == 0;
@@ -109,6 +128,11 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
                         + "block. Open them in the provider's firewall, and run this command again to test them."
                 );
             }
+        }
+        else if (IsActive(server) && server.Through.Count == 0)
+        {
+            IEnumerable<int> ports = plan.ConfigPorts.Where(range => range.Protocol == "tcp").Select(range => range.First);
+            await Task.WhenAll(ports.Select(port => ReportIfClosedAsync(server, port, cancellationToken)));
         }
 
         string?[] results =

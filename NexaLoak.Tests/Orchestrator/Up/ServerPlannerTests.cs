@@ -131,6 +131,14 @@ public sealed class ServerPlannerTests
     [TestCase("listener 4430 nginx\nufw yes\nufw-denies 25")]
     public void A_fit_server_is_accepted(string facts) => Assert.That(Plan(NoFleet, Empty(1, facts)), Is.EqualTo("n1 founds"));
 
+    [TestCase("listener 8443 nginx", "Port 8443/tcp on h2 is in use by nginx")]
+    [TestCase("udp-listener 2001", "Port 2001/udp on h2")]
+    public void A_joining_server_needs_every_port_of_the_config(string facts, string cause) =>
+        Assert.That(
+            Refusal(Fleet(1) with { ConfigPorts = [new("tcp", 8443, 8443), new("udp", 2000, 2009)] }, Empty(2, facts)),
+            Does.StartWith(cause)
+        );
+
     [TestCase(0, -11, "The clock of h2 is 11 s behind")]
     [TestCase(90, 91, "The clock of h2 is 91 s ahead of")]
     [TestCase(30, 35, null)]
