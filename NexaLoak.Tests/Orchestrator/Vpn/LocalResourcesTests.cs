@@ -18,6 +18,11 @@ internal sealed class LocalResourcesTests
     [TestCase("""{ "streamSettings": { "hysteriaSettings": { "masquerade": { "Dir": "." } } } }""")]
     [TestCase("""{ "streamSettings": { "hysteriaSettings": { "masquerade": { "type": "File" } } } }""")]
     [TestCase("""{ "future": { "url": "unix:///run/app.sock" } }""")]
+    [TestCase("""{ "settings": { "fallbacks": [{ "dest": "@mine" }] } }""")]
+    [TestCase("""{ "settings": { "fallbacks": [{ "dest": "\u0000mine" }] } }""")]
+    [TestCase("""{ "settings": { "fallbacks": [{ "type": "unix", "dest": "app.sock" }] } }""")]
+    [TestCase("""{ "streamSettings": { "realitySettings": { "target": "@@mine" } } }""")]
+    [TestCase("""{ "listen": "@mine" }""")]
     public void A_file_or_socket_is_found_unless_the_config_has_it_already(string inbound)
     {
         string config = $$"""{ "inbounds": [{{inbound}}] }""";
@@ -31,7 +36,8 @@ internal sealed class LocalResourcesTests
     {
         const string Usual = """
             { "log": { "access": "none" }, "dns": { "servers": ["https://192.0.2.1/dns-query"] },
-              "inbounds": [{ "settings": { "password": "a/b=" }, "streamSettings": { "wsSettings": { "path": "/ws" } } }],
+              "inbounds": [{ "settings": { "password": "@a/b=", "email": "@anna" },
+                             "streamSettings": { "wsSettings": { "path": "/ws" } } }],
               "routing": { "rules": [{ "ip": ["192.0.2.0/24", "2001:db8::/32"] }] } }
             """;
         string[] configs = [Usual, PresetTemplates.Tls([]), PresetTemplates.Reality([], RealityOptions.From([]), 443)];

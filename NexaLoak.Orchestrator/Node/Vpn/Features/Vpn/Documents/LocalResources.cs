@@ -50,12 +50,24 @@ internal static partial class LocalResources
         || (text.Contains("${tls}", StringComparison.Ordinal) && !Certificate().IsMatch(setting))
         || (FileSetting().IsMatch(setting) && text is not ("" or "none" or "${tls}"))
         || $"{setting}={text}".EndsWith(".masquerade.type=file", StringComparison.OrdinalIgnoreCase)
+        || (Socket().IsMatch(text) && !PresetSocket().IsMatch(text) && !NoFile().IsMatch(setting) && !UserName().IsMatch(setting))
         || (
             text.Contains('/', StringComparison.Ordinal)
             && !NoFile().IsMatch(setting)
             && !Url().IsMatch(text)
             && !IPNetwork.TryParse(text, out _)
         );
+
+    // An abstract socket has no slash, and neither has a relative path whose network is "unix".
+    [GeneratedRegex(@"\A\s*[@\x00]|(\A|,)\s*unix(gram|packet|-abstract)?\s*([:,]|\z)", RegexOptions.IgnoreCase)]
+    private static partial Regex Socket();
+
+    // These connect a preset's own inbounds.
+    [GeneratedRegex(@"\A@(xhttp|tls|tls-reserve)-\$\{node\}-\$\{port\}\z")]
+    private static partial Regex PresetSocket();
+
+    [GeneratedRegex(@"\.(email|user)\z")]
+    private static partial Regex UserName();
 
     [GeneratedRegex(@"\[\d+\]")]
     private static partial Regex Index();
