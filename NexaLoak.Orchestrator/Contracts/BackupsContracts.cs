@@ -9,6 +9,12 @@ internal sealed record BackupScheduleResponse(
     [property: Description("The host to which the leader uploads each backup.")] string? UploadHost
 );
 
+internal sealed record UpdateBackupScheduleRequest(
+    int? EveryHours = null,
+    int? Keep = null,
+    [property: Sensitive, Description("The upload URL. A new one is tested first. Null or empty stops the uploads.")] string? Upload = null
+) : PatchRequest;
+
 internal sealed record BackupKeyResponse([property: Description("The file backup.key, shown once. Null in a dry run.")] string? Key);
 
 internal sealed record ServerConfirmationRequest([property: Description("Null for all restored servers.")] string? Name = null);
@@ -21,6 +27,7 @@ internal sealed record ServerConfirmationResponse(
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(ContentRequest))]
+[JsonSerializable(typeof(UpdateBackupScheduleRequest))]
 [JsonSerializable(typeof(ServerConfirmationRequest))]
 [JsonSerializable(typeof(BackupScheduleResponse))]
 [JsonSerializable(typeof(BackupKeyResponse))]

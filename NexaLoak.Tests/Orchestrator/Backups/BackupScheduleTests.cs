@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Recovery;
@@ -63,6 +64,38 @@ internal sealed class BackupScheduleTests
 
         async Task<bool> RemindsAsync() =>
             (await fleet.Connect().V2Async("GET", "status")).ToString().Contains("may exist only on n1", StringComparison.Ordinal);
+    }
+
+    [Test]
+    public async Task An_upload_URL_is_tested_when_it_changes_and_kept_by_other_changes()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        await using WebApplication store = StubServer.Build();
+        store.Run(http =>
+        {
+            http.Response.StatusCode = http.Request.Headers.Authorization == $"Basic {Convert.ToBase64String("me:r@ight"u8)}" ? 201 : 403;
+            return Task.CompletedTask;
+        });
+        await store.StartAsync();
+        string host = new Uri(store.Urls.Single()).Authority;
+        (string right, string wrong) = ($"http://me:r%40ight@{host}/kept/", $"http://me:mistyped@{host}/kept/");
+        BackupPlanReader plans = fleet.ServicesOf(0).GetRequiredService<BackupPlanReader>();
+        await fleet.Connect().V2Async("POST", "backup/key");
+
+        Assert.That((await ScheduleAsync(fleet, new JsonObject { ["upload"] = right, ["everyHours"] = 6 })).Status, Is.EqualTo(200));
+        Assert.That($"{await ScheduleAsync(fleet, new JsonObject { ["upload"] = wrong })}", Does.Contain("HTTP 403"));
+        Assert.That($"{await PatchAsync("upload", wrong)}", Does.Contain("HTTP 403").And.Not.Contain("mistyped"));
+
+        await store.StopAsync();
+        Assert.That($"{await PatchAsync("upload", wrong)}", Does.Contain("the connection failed"));
+        await PatchAsync("keep", 30);
+        Assert.That((plans.Current.Every.TotalHours, plans.Current.Kept, plans.Current.Upload?.AbsoluteUri), Is.EqualTo((6.0, 30, right)));
+
+        await PatchAsync("upload", null);
+        Assert.That(plans.Current.Upload, Is.Null);
+
+        Task<ApiReply> PatchAsync(string field, JsonNode? value) =>
+            fleet.Connect().V2Async("PATCH", "backup/schedule", new JsonObject { [field] = value }.ToJsonString());
     }
 
     private static Task<ApiReply> ScheduleAsync(EmbeddedFleet fleet, JsonObject plan) =>

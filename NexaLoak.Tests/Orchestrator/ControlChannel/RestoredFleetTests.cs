@@ -102,6 +102,11 @@ public sealed class RestoredFleetTests
         WebApplication store = StubServer.Build();
         store.Run(context =>
         {
+            if (context.Request.Path.Value!.EndsWith(".test", StringComparison.Ordinal))
+            {
+                return Task.CompletedTask;
+            }
+
             context.Response.StatusCode = uploads.IsEmpty ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status201Created;
             uploads.Enqueue($"{context.Request.Method} {context.Request.Path}");
             return Task.CompletedTask;

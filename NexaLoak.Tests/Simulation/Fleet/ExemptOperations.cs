@@ -19,7 +19,10 @@ internal static class ExemptOperations
                 "keepCloudServer renameUser uploadVpnFile testLinks"
             ),
             .. Because("The simulation runs no site.", "setAdminName enableDashboard disableDashboard logOut"),
-            .. Because("It edits a part of a config.", "setTelegramBot setCloudAccount deleteCloudAccount createBackupKey"),
+            .. Because(
+                "It edits a part of a config.",
+                "setTelegramBot setCloudAccount deleteCloudAccount createBackupKey updateBackupSchedule"
+            ),
             .. Because("The runs with a leaker call it.", "updateContainment updateSuspect"),
             .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),

@@ -1,4 +1,3 @@
-using System.Net.Http.Headers;
 using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Api;
@@ -53,7 +52,8 @@ internal sealed partial class BackupController(
 
         if (_pendingUpload.Length > 0 && plan.Upload is { } place)
         {
-            await UploadAsync(new Uri(place, _pendingUpload), Path.Combine(Folder, _pendingUpload), cancellationToken).ConfigureAwait(false);
+            using var content = new StreamContent(File.OpenRead(Path.Combine(Folder, _pendingUpload)));
+            await BackupUpload.PutAsync(_http, new Uri(place, _pendingUpload), content, cancellationToken).ConfigureAwait(false);
             _pendingUpload = "";
         }
     }
@@ -93,15 +93,6 @@ internal sealed partial class BackupController(
         ? Directory.GetFiles(Folder, Pattern).Select(file => new DateTimeOffset(File.GetLastWriteTimeUtc(file)))
             .Where(written => written <= Time.GetUtcNow() + Interval).DefaultIfEmpty().Max()
         : default;
-
-    private async Task UploadAsync(Uri place, string file, CancellationToken cancellationToken)
-    {
-        using var request = new HttpRequestMessage(HttpMethod.Put, new UriBuilder(place) { UserName = "", Password = "" }.Uri) { Content = new StreamContent(File.OpenRead(file)) };
-        request.Headers.Authorization = place.UserInfo.Length == 0 ? null
-            : new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(place.UserInfo))));
-        using HttpResponseMessage answer = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
-        answer.EnsureSuccessStatusCode();
-    }
 
     [LoggerMessage(LogLevel.Information, "Created backup {Name} ({Bytes} bytes).")]
     private partial void LogMade(string name, int bytes);

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
@@ -65,6 +66,18 @@ internal static class BackupOperations
         Recover = (request, context) => ToResponse(BackupPlanReader.Parse(context.Get<BackupPlanReader>().WithKey(request.Content))),
     };
 
+    public static readonly ApiOperation<UpdateBackupScheduleRequest, BackupScheduleResponse> UpdateSchedule = new(
+        Json,
+        "updateBackupSchedule",
+        "PATCH /backup/schedule",
+        Scopes.Admin,
+        "Change parts of the backup schedule, and keep the others.",
+        UpdateScheduleAsync
+    )
+    {
+        Recover = (_, context) => ToResponse(context.Get<BackupPlanReader>().Require()),
+    };
+
     public static readonly ApiOperation<ServerConfirmationRequest, ServerConfirmationResponse> ConfirmServers = new(
         Json,
         "confirmServers",
@@ -80,7 +93,7 @@ internal static class BackupOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapBackup(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(Download, CreateKey, GetSchedule, SetSchedule, ConfirmServers);
+        routes.MapOperations(Download, CreateKey, GetSchedule, SetSchedule, UpdateSchedule, ConfirmServers);
 
     private static IResult CreateBackup(BackupPlan plan, BackupMaker maker) =>
         Results.Stream(Sender(maker.Make(plan)), MediaType, maker.NameNow());
@@ -124,6 +137,8 @@ internal static class BackupOperations
             context.RequireMayRunPrograms("nexaloak backup schedule --public-key");
         }
 
+        await TestNewTargetAsync(plan, context);
+
         // A replica that lags must not bring back a key that was replaced.
         IFleetSecrets secrets = context.Get<IFleetSecrets>();
         await (
@@ -140,6 +155,34 @@ internal static class BackupOperations
 
         return ToResponse(plan);
     }
+
+    private static async Task<BackupScheduleResponse> UpdateScheduleAsync(UpdateBackupScheduleRequest request, RequestContext context)
+    {
+        FleetData basis = context.Fleet;
+        BackupPlan current = context.Get<BackupPlanReader>().Require();
+        var schedule = new JsonObject
+        {
+            ["key"] = BackupFile.WriteKey(current.Key),
+            ["everyHours"] = request.EveryHours ?? (int)current.Every.TotalHours,
+            ["keep"] = request.Keep ?? current.Kept,
+        };
+        if (!request.Clears(nameof(request.Upload)) && (request.Upload ?? current.Upload?.OriginalString) is { Length: > 0 } upload)
+        {
+            schedule["upload"] = upload;
+        }
+
+        string content = schedule.ToJsonString();
+        BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(content));
+        await TestNewTargetAsync(plan, context);
+        await context.Get<IFleetSecrets>().ReplaceAsync(basis, SecretNames.Backup, content, context.Caller.Name, context.Cancellation);
+        return ToResponse(plan);
+    }
+
+    // Uri's own equality ignores the password.
+    private static Task TestNewTargetAsync(BackupPlan plan, RequestContext context) =>
+        !context.IsDryRun && plan.Upload is { } url && url.AbsoluteUri != context.Get<BackupPlanReader>().Current.Upload?.AbsoluteUri
+            ? BackupUpload.TestAsync(new Uri(url, $"{context.Get<BackupMaker>().NameNow()}.test"), context.Cancellation)
+            : Task.CompletedTask;
 
     private static async Task<ServerConfirmationResponse> ConfirmAsync(ServerConfirmationRequest request, RequestContext context)
     {

@@ -40,6 +40,7 @@ internal sealed class SetupTour : ITour
             new(BackupOperations.GetSchedule) { Contains = "\"everyHours\":24" },
             new(BackupOperations.Download),
             new(SetupOperations.Get) { Contains = """{"id":"backup","done":true}""" },
+            new(BackupOperations.UpdateSchedule, """{ "keep": 30 }""") { Contains = "\"keep\":30" },
         ];
 
     private IEnumerable<TourStep> Alerts(EmbeddedFleet fleet)

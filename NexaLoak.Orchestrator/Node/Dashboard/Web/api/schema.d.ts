@@ -16,6 +16,8 @@ export type Operations = {
   "GET /backup": { scope: "admin"; request: Record<string, never>; response: File };
   "POST /backup/key": { scope: "admin"; request: Record<string, never>; response: BackupKey };
   "GET /backup/schedule": { scope: "admin"; request: Record<string, never>; response: BackupSchedule };
+  "PATCH /backup/schedule": { scope: "admin"; request: { everyHours?: number | null; keep?: number | null; upload?: string | null };
+    response: BackupSchedule };
   "PUT /backup/schedule": { scope: "admin"; request: { content: string }; response: BackupSchedule };
   "GET /bans": { scope: "read"; request: { limit?: number; cursor?: string }; response: BanPage };
   "POST /bans/{name}/clear": { scope: "operate"; request: { name: string }; response: Ban };
