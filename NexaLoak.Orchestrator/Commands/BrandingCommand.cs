@@ -16,6 +16,11 @@ internal static class BrandingCommand
         Description = "A URL, a Telegram @name or an email address. An empty value removes the link.",
         HelpName = "LINK",
     };
+    private static readonly Option<string?> App = new("--app")
+    {
+        Description = "The app that the subscription page recommends, such as Streisand. An empty value restores the default.",
+        HelpName = "NAME",
+    };
 
     public static Command Build()
     {
@@ -23,6 +28,7 @@ internal static class BrandingCommand
         {
             Title,
             Support,
+            App,
             LocalNode.Config,
             LocalNode.Json,
         };
@@ -34,6 +40,7 @@ internal static class BrandingCommand
                 [
                     .. Parameter("title", arguments.GetValue(Title)),
                     .. Parameter("supportUrl", arguments.GetValue(Support)),
+                    .. Parameter("app", arguments.GetValue(App)),
                 ];
                 return LocalNode.AskAsync(arguments, node =>
                     changes.Length == 0

@@ -10,6 +10,7 @@ internal static class SubscriptionCommandTable
     public static CommandDefinition[] Rows =>
         [
             FromVoter(Kind.SetBranding, (fleet, command, _) => Branding.Set(fleet, command.SetBranding)),
+            FromVoter(Kind.SetBrandingWithApp, (fleet, command, _) => Branding.SetWithApp(fleet, command.SetBrandingWithApp)),
             FromVoter(Kind.ReportFetches, (fleet, command, origin) => UserFetches.Report(fleet, command.ReportFetches, origin)),
         ];
 }

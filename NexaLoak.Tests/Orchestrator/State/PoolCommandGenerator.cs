@@ -25,6 +25,7 @@ internal static class PoolCommandGenerator
             7 => new Command { ProxyName = new ProxyName { Name = number == 0 ? "CDN" : "cdn.example.com" } },
             4 => new Command { NoteAnnounced = new NoteAnnounced { Number = (ulong)number } },
             10 => new Command { PatchPool = new PatchPool { Country = country, DefaultName = "x.example.com", Most = (uint)number } },
+            11 when number % 2 == 1 => new Command { SetBrandingWithApp = new SetBranding { App = country } },
             11 => new Command { SetBranding = new SetBranding { Title = new string('x', number * 15), SupportUrl = $"https://{country}" } },
             12 => new Command { WithdrawAnnouncement = new WithdrawAnnouncement { Number = (ulong)number } },
             13 => new Command { SetAdminName = new SetAdminName { Name = $"office.{country}.example.com" } },

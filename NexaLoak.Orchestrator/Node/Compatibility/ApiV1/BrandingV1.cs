@@ -18,5 +18,6 @@ internal static class BrandingV1
         ];
 
     private static string Describe(BrandingResponse branding) =>
-        $"Title:        {branding.Title ?? "not set (users see the domain)"}\nSupport link: {branding.SupportUrl ?? "not set"}";
+        $"Title:        {branding.Title ?? "not set (users see the domain)"}\nSupport link: {branding.SupportUrl ?? "not set"}"
+        + (branding.App is null ? "" : $"\nApp:          {branding.App}");
 }

@@ -14,5 +14,9 @@ internal sealed class BrandingTour : ITour
             new(BrandingOperations.Update, """{ "title": "two\nlines" }""", Invalid),
             new(BrandingOperations.Update, """{ "title": null }"""),
             new(BrandingOperations.Get) { Contains = "\"title\":null,\"supportUrl\":\"https://t.me/acme\"" },
+            new(BrandingOperations.Update, """{ "app": "Notepad" }""", Invalid) { Contains = "Streisand" },
+            new(BrandingOperations.Update, """{ "app": "v2box" }"""),
+            new(BrandingOperations.Update, """{ "title": "Acme" }""") { Contains = "\"app\":\"V2Box\"" },
+            new(BrandingOperations.Update, """{ "app": null }""") { Contains = "\"app\":null" },
         ];
 }

@@ -196,6 +196,17 @@ internal sealed class SiteNodeTests : VpnNodeTests
             (await ProgramRun.RunAsync("branding", "--config", Files.Config, "--support", "")).Output,
             Is.EqualTo(["Title:        آزاد", "Support link: not set"])
         );
+
+        (await ProgramRun.RunAsync("branding", "--config", Files.Config, "--app", "streisand")).Require();
+        foreach ((string system, string first) in new[] { ("iPhone", "Streisand"), ("Linux; Android 14", "Happ") })
+        {
+            using var visit = new HttpRequestMessage(HttpMethod.Get, path)
+            {
+                Headers = { { "Accept", "text/html" }, { "User-Agent", $"Mozilla/5.0 ({system})" } },
+            };
+            using HttpResponseMessage offer = await app.SendAsync(visit);
+            Assert.That(await offer.Content.ReadAsStringAsync(), Does.Match($"Recommended.*>{first}</a>"));
+        }
     }
 
     private static async Task<bool> ReachesAsync(string text)

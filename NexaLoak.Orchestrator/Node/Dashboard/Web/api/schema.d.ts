@@ -23,7 +23,7 @@ export type Operations = {
   "POST /bans/{name}/clear": { scope: "operate"; request: { name: string }; response: Ban };
   "POST /bans/{name}/confirm": { scope: "operate"; request: { name: string }; response: Ban };
   "GET /branding": { scope: "read"; request: Record<string, never>; response: Branding };
-  "PATCH /branding": { scope: "operate"; request: { title?: string | null; supportUrl?: string | null }; response: Branding };
+  "PATCH /branding": { scope: "operate"; request: { title?: string | null; supportUrl?: string | null; app?: string | null }; response: Branding };
   "GET /caller": { scope: "read"; request: Record<string, never>; response: Caller };
   "GET /certificate": { scope: "read"; request: Record<string, never>; response: DomainCertificate };
   "POST /certificate/issue": { scope: "admin"; request: { authority: string; email?: string | null }; response: DomainCertificate };
@@ -234,7 +234,7 @@ export type BanObservation = { observer: string; network: string; country: strin
     result: "unknown" | "reachable" | "stalled" | "connection_limited" | "sni_blocked" | "port_blocked" | "ip_blocked";
     changedAt: string | null; evidence: string | null };
 export type BanPage = { items: ReadonlyArray<Ban>; total: number; nextCursor: string | null };
-export type Branding = { title: string | null; supportUrl: string | null };
+export type Branding = { title: string | null; supportUrl: string | null; app: string | null; availableApps: ReadonlyArray<string> };
 export type BulkUsers = { action: string; matched: number; changed: number; names: ReadonlyArray<string>; selection: string | null;
     impact: AccessImpact | null; notice: string | null };
 export type Caller = { name: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin">; mayRunPrograms: boolean };

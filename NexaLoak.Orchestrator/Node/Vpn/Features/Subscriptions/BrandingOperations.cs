@@ -1,12 +1,13 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Subscriptions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
-/// <summary>The API for the operator's title and support link.</summary>
+/// <summary>The API for the operator's title, support link and recommended app.</summary>
 internal static class BrandingOperations
 {
     private static readonly BrandingJson Json = new(ContractJson.CreateOptions());
@@ -16,7 +17,7 @@ internal static class BrandingOperations
         "getBranding",
         "GET /branding",
         Scopes.Read,
-        "Get the title and the support link that users see.",
+        "Get the title, the support link and the recommended app.",
         (_, context) => ToResponse(context.Fleet.Branding)
     );
 
@@ -25,7 +26,7 @@ internal static class BrandingOperations
         "updateBranding",
         "PATCH /branding",
         Scopes.Operate,
-        "Set the title or the support link that users see.",
+        "Set the title, the support link or the recommended app.",
         UpdateAsync
     );
 
@@ -45,10 +46,20 @@ internal static class BrandingOperations
             change.SupportUrl = SupportLink.Parse(request.SupportUrl ?? "");
         }
 
-        await context.SendAsync(new Command { SetBranding = change });
+        bool setsApp = request.App is not null || request.Clears(nameof(request.App));
+        change.App = string.IsNullOrWhiteSpace(request.App) ? "" : FindApp(request.App.Trim());
+        await context.SendAsync(setsApp ? new Command { SetBrandingWithApp = change } : new Command { SetBranding = change });
         return ToResponse(context.Fleet.Branding);
     }
 
+    private static string FindApp(string name) =>
+        AppNames().FirstOrDefault(app => app.Equals(name, StringComparison.OrdinalIgnoreCase))
+        ?? throw OperatorException.Invalid(
+            $"The page offers no app '{RequestBinder.Quote(name)}'. Use one of: {string.Join(", ", AppNames())}."
+        );
+
+    private static string[] AppNames() => [.. ClientApps.All.Where(app => app.Downloads.Count > 0).Select(app => app.Name)];
+
     private static BrandingResponse ToResponse(Branding branding) =>
-        new(branding.Title.Length > 0 ? branding.Title : null, branding.SupportUrl.Length > 0 ? branding.SupportUrl : null);
+        new(branding.Title.NullIfEmpty(), branding.SupportUrl.NullIfEmpty(), branding.App.NullIfEmpty(), AppNames());
 }

@@ -81,6 +81,7 @@ internal sealed class SubscriptionDesk(
                 new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, all, user, up + down, now)
                 {
                     System = ClientSystem.Of(query.Agent),
+                    RecommendedApp = fleet.Branding.App,
                 },
                 query.Language)),
             SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),

@@ -12,7 +12,8 @@ internal static class AppCard
     /// <summary>The card as HTML.</summary>
     public static string Of(PageContent page, PageText text)
     {
-        string[] apps = [.. ClientApps.For(page.System, page.Servers).Select(app => Offer(app, page, text))];
+        IEnumerable<ClientApp> usable = ClientApps.For(page.System, page.Servers);
+        string[] apps = [.. usable.OrderByDescending(app => app.Name == page.RecommendedApp).Select(app => Offer(app, page, text))];
         string heading = page.System is null ? text.Recommended : $"{text.Recommended} <bdi>({page.System.Name})</bdi>";
         string others = apps.Length > 1 ? $"<details><summary>{text.OtherApps}</summary>{string.Concat(apps[1..])}</details>" : "";
         string content = apps.Length == 0 ? $"<p>{text.NoApps}</p>" : $"<p>{text.AppAdvice}</p><h3>{heading}</h3>{apps[0]}{others}";

@@ -27,6 +27,9 @@ internal sealed record PageContent(
     /// <summary>The visitor's system; <c>null</c> if it is unknown.</summary>
     public ClientSystem? System { get; init; }
 
+    /// <summary>The app that the operator recommends; empty for the default.</summary>
+    public string RecommendedApp { get; init; } = "";
+
     /// <summary>Whether the account works, and has a server.</summary>
     public bool HasAccess => User.IsServed(NowUnixMs) && Servers.Count > 0;
 }
