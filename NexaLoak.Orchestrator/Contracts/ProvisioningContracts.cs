@@ -11,11 +11,11 @@ internal sealed record CloudConfigRequest(
 
 internal sealed record CloudAccountRequest(
     string Name,
-    [property: OneOf("hetzner", "digitalocean", "vultr")] string Provider,
-    [property: Sensitive] string Token,
-    IReadOnlyList<string> Regions,
-    [property: Description("limits.servers, for all accounts together.")] int MaxServers,
-    [property: Description("limits.monthly, for all accounts together.")] int MaxMonthly
+    [property: OneOf("hetzner", "digitalocean", "vultr"), Description("Needed with a token.")] string? Provider = null,
+    [property: Sensitive, Description("Needed for a new account. Any field that is left out keeps its value.")] string? Token = null,
+    IReadOnlyList<string>? Regions = null,
+    [property: Description("limits.servers, for all accounts together.")] int? MaxServers = null,
+    [property: Description("limits.monthly, for all accounts together.")] int? MaxMonthly = null
 );
 
 internal sealed record CloudServerRequest([property: Description("CLOUD/ID, a server's name, or an address.")] string Server);

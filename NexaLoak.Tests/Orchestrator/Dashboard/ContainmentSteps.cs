@@ -67,6 +67,11 @@ internal sealed class ContainmentSteps(EmbeddedFleet fleet, DashboardDriver page
         Assert.That(fleet.State.Containment.IsOn, Is.False, "a preview changes nothing");
         await page.AnswerAsync("Turn on");
         Assert.That(fleet.State.Containment.AddressesPerDay, Is.EqualTo(5));
+
+        ulong audited = fleet.State.Access.Audited;
+        await page.TapAsync("Edit", card: Card);
+        await page.AnswerAsync("Preview");
+        Assert.That(fleet.State.Access.Audited, Is.EqualTo(audited), "an unchanged form sends nothing");
     }
 
     private async Task ConfirmAsync(string action)

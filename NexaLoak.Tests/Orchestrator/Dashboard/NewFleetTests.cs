@@ -92,6 +92,7 @@ public sealed class NewFleetTests
         await _page.InspectAsync("vpn");
 
         await _page.TapAsync("Edit as text");
+        await _page.TypeAsync("Xray or V2Ray config", $"// edited\n{Config}");
         var concurrent = new JsonObject { ["content"] = Config.Replace("\"protocol\"", "\"tag\": \"other\", \"protocol\"") };
         Assert.That((await _fleet.Connect().V2Async("PUT", "vpn/template", concurrent.ToJsonString())).Status, Is.EqualTo(200));
         await _page.TapAsync("Preview");

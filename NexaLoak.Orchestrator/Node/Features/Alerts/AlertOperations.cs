@@ -129,7 +129,7 @@ internal static class AlertOperations
 
         if (request.AccountId is not null)
         {
-            SetAccount(bot, request.AccountId, request.Scopes ?? ["read"]);
+            SetAccount(bot, request.AccountId, request.Scopes ?? ["read"], isNewBot: request.Token is not null);
         }
 
         string text = config.ToJsonString();
@@ -138,7 +138,7 @@ internal static class AlertOperations
         return ToResponse(plan);
     }
 
-    private static void SetAccount(JsonNode bot, string typed, IReadOnlyList<string> scopes)
+    private static void SetAccount(JsonNode bot, string typed, IReadOnlyList<string> scopes, bool isNewBot)
     {
         if (!long.TryParse(typed, CultureInfo.InvariantCulture, out long account) || account <= 0)
         {
@@ -151,6 +151,14 @@ internal static class AlertOperations
         }
 
         JsonArray people = (bot["people"] ??= new JsonArray()).AsArray();
+        if (!isNewBot && scopes.Count > 0 && people.LastOrDefault(person => IsAccount(person?["id"])) is { } known)
+        {
+            // New permissions do not change who gets alerts.
+            known["may"] = string.Join(',', scopes);
+            people.RemoveAll(person => person != known && IsAccount(person?["id"]));
+            return;
+        }
+
         var recipients = bot["tell"] as JsonArray;
         people.RemoveAll(person => IsAccount(person?["id"]));
         recipients?.RemoveAll(IsAccount);

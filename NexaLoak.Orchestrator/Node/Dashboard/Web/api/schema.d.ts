@@ -32,8 +32,9 @@ export type Operations = {
   "POST /cloud-servers/{server}/forget": { scope: "operate"; request: { server: string }; response: CloudServer };
   "POST /cloud-servers/{server}/keep": { scope: "operate"; request: { server: string }; response: CloudServer };
   "GET /clouds": { scope: "read"; request: Record<string, never>; response: Clouds };
-  "PUT /clouds/accounts/{name}": { scope: "operate"; request: { name: string; provider: "hetzner" | "digitalocean" | "vultr";
-    token: string; regions: ReadonlyArray<string>; maxServers: number; maxMonthly: number }; response: Clouds };
+  "PUT /clouds/accounts/{name}": { scope: "operate"; request: { name: string; provider?: "hetzner" | "digitalocean" | "vultr" | null;
+    token?: string | null; regions?: ReadonlyArray<string> | null; maxServers?: number | null; maxMonthly?: number | null };
+    response: Clouds };
   "DELETE /clouds/accounts/{name}": { scope: "operate"; request: { name: string }; response: Clouds };
   "POST /clouds/allow-deletions": { scope: "operate"; request: Record<string, never>; response: AllowDeletions };
   "GET /clouds/checks": { scope: "operate"; request: Record<string, never>; response: Clouds };

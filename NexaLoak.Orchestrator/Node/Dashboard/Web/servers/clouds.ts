@@ -35,7 +35,7 @@ function accounts({ providers, pauses, obstacles, limits }: Clouds): Child {
   return [
     rows(providers.map(({ name, regions, managedServers: count }) => [
       [isolated(name), note(regions.join(", "), " · ", t("{count:# server|# servers}", { count }))],
-      button(t("Remove…"), () => removeAccount(name)),
+      [button(t("Edit…"), () => editAccount(name, regions, limits)), button(t("Remove…"), () => removeAccount(name))],
     ])),
     limits && hint(t("At most {count:# server|# servers}", { count: limits.servers })),
     remarks([...pauses.map(pause => `${pause.target}: ${pause.reason}`), ...obstacles ?? []], "handled"),
@@ -72,26 +72,43 @@ const preview = ({ providers, limits, checks }: Clouds): Preview => ({
 
 const accountName = (values: Values) => values.text("name") || values.text("provider");
 
+const settingFields = (regions: readonly string[], limits: Clouds["limits"]): Child => [
+  field(t("Regions"), "regions", { required: true, value: regions.join(", "), placeholder: "fsn1, hel1", hint: t("Separated by commas") }),
+  pair(
+    numberField(t("Most servers"), "maxServers", { required: true, value: limits?.servers ?? 3 }),
+    numberField(t("Monthly budget"), "maxMonthly", { required: true, value: (limits?.monthlyCents ?? 3000) / 100 })),
+];
+
+const settingsOf = (values: Values) =>
+  ({ regions: values.list("regions"), maxServers: values.integer("maxServers"), maxMonthly: values.integer("maxMonthly") });
+
+const editAccount = (name: string, regions: readonly string[], limits: Clouds["limits"]) => ask({
+  route: "PUT /clouds/accounts/{name}",
+  scope: "operate",
+  title: t("Edit {name}", { name }),
+  content: settingFields(regions, limits),
+  confirm: t("Save"),
+  isEditor: true,
+  request: values => ({ name, ...values.onlyEdited(settingsOf(values)) }),
+  preview,
+});
+
 const addAccount = (current: Clouds) => ask({
   route: "PUT /clouds/accounts/{name}",
   scope: "operate",
   title: t("Add a cloud account"),
   content: [
     pair(dropdown(t("Provider"), "provider", providers), field(t("Name"), "name", { hint: t("Optional") })),
-    secretField(t("API token"), "token", t("Create it, with write access, in a project that only this fleet uses")),
-    field(t("Regions"), "regions", { required: true, placeholder: "fsn1, hel1", hint: t("Separated by commas") }),
-    pair(
-      numberField(t("Most servers"), "servers", { required: true, value: current.limits?.servers ?? 3 }),
-      numberField(t("Monthly budget"), "monthly", { required: true, value: (current.limits?.monthlyCents ?? 3000) / 100 })),
+    secretField(t("API token"), "token",
+      { isStored: false, hint: t("Create it, with write access, in a project that only this fleet uses") }),
+    settingFields([], current.limits),
   ],
   confirm: t("Save"),
   request: values => ({
     name: accountName(values),
     provider: values.text("provider") as keyof typeof providers,
     token: values.text("token"),
-    regions: values.list("regions"),
-    maxServers: values.integer("servers") ?? 0,
-    maxMonthly: values.integer("monthly") ?? 0,
+    ...current.providers.length ? values.onlyEdited(settingsOf(values)) : settingsOf(values),
   }),
   preview: (clouds, values) => ({
     content: [

@@ -91,11 +91,12 @@ const configure = ({ enabled, addressesPerDay, usersPerServer, allowDomain }: Co
     checkbox(t("Let private servers show the fleet's domain, although one scan then finds them all"), "domain", { checked: allowDomain }),
   ],
   confirm: enabled ? t("Save") : t("Turn on"),
+  isEditor: enabled,
   request: values => ({
-    enabled: true,
-    addressesPerDay: values.integer("addresses"),
-    usersPerServer: values.integer("users") ?? 0,
-    allowDomain: values.isChecked("domain"),
+    ...!enabled && { enabled: true },
+    ...values.isEdited("addresses") && { addressesPerDay: values.integer("addresses") },
+    ...values.isEdited("users") && { usersPerServer: values.integer("users") ?? 0 },
+    ...values.isEdited("domain") && { allowDomain: values.isChecked("domain") },
   }),
   preview: state => ({
     content: [

@@ -54,7 +54,7 @@ export const setUpTelegram = () => ask({
       make("li", {}, t("Send /newbot to @BotFather, which gives you a bot token.")),
       make("li", {}, t("Open your new bot, and press Start.")),
       make("li", {}, t("Get your user ID from @userinfobot."))),
-    secretField(t("Bot token"), "token"),
+    secretField(t("Bot token"), "token", { isStored: false }),
     numberField(t("Your user ID"), "user", { required: true }),
     scopeFields([]),
   ],
@@ -64,7 +64,8 @@ export const setUpTelegram = () => ask({
 const replaceToken = () => ask({
   ...telegram,
   title: t("Replace the bot token"),
-  content: secretField(t("Bot token"), "token"),
+  content: secretField(t("Bot token"), "token", { isStored: true }),
+  isEditor: true,
   request: values => ({ token: values.text("token") }),
 });
 
@@ -75,6 +76,7 @@ const setAccount = (account?: ChatAccount) => ask({
     !account && numberField(t("User ID"), "user", { required: true, hint: t("That person must first open the bot, and press Start") }),
     scopeFields(account?.scopes ?? []),
   ],
+  isEditor: Boolean(account),
   request: values => ({ accountId: account?.id ?? String(values.integer("user")), scopes: scopesOf(values) }),
   done: account ? undefined : telegram.done,
 });

@@ -2,7 +2,7 @@ import { load } from "../api/resources.js";
 import type { BackupSchedule } from "../api/schema.js";
 import { t } from "../texts/translate.js";
 import type { Child } from "../ui/dom.js";
-import { field, numberField, pair } from "../ui/fields.js";
+import { checkbox, field, numberField, pair } from "../ui/fields.js";
 import { ask } from "../ui/task.js";
 import { actions, button, card, facts, hint, loaded, paragraph, save } from "../ui/widgets.js";
 
@@ -59,8 +59,8 @@ const download = () => ask({
   },
 });
 
-const editSchedule = ({ everyHours, keep }: BackupSchedule) => ask({
-  route: "PUT /backup/schedule",
+const editSchedule = ({ everyHours, keep, uploadHost }: BackupSchedule) => ask({
+  route: "PATCH /backup/schedule",
   scope: "admin",
   title: t("Backups"),
   content: [
@@ -68,13 +68,15 @@ const editSchedule = ({ everyHours, keep }: BackupSchedule) => ask({
       numberField(t("Hours between backups"), "everyHours", { value: everyHours, required: true }),
       numberField(t("Backups to keep"), "keep", { value: keep, required: true })),
     field(t("Upload URL"), "upload", {
-      placeholder: "https://USER:PASSWORD@dav.example.org/backups/",
-      hint: t("It may contain a password, so it is never shown. Enter it again to keep uploading"),
+      placeholder: uploadHost ? t("Unchanged") : "https://USER:PASSWORD@dav.example.org/backups/",
+      hint: t("It may contain a password, so it is never shown. A new URL is tested first"),
     }),
+    uploadHost && checkbox(t("Stop uploading to {host}", { host: uploadHost }), "stop"),
   ],
   confirm: t("Save"),
+  isEditor: true,
   request: values => ({
-    content: JSON.stringify({ everyHours: values.integer("everyHours"), keep: values.integer("keep"), upload: values.optional("upload") }),
+    ...values.onlyEdited({ everyHours: values.integer("everyHours"), keep: values.integer("keep") }),
+    upload: values.optional("upload") ?? (values.isChecked("stop") ? null : undefined),
   }),
-  preview: ({ uploadHost }) => ({ content: facts([[t("Uploaded to"), uploadHost ?? t("none")]]) }),
 });

@@ -8,6 +8,7 @@ export const configText = (example: object) => ({
     hint(t("The saved text contains secrets, so it is never shown. The new text replaces all of it.")),
     textArea(t("Config as JSON"), "content", "", JSON.stringify(example, null, 2)),
   ],
+  isEditor: true,
   confirm: t("Save"),
   request: (values: Values) => ({ content: values.text("content") }),
 });

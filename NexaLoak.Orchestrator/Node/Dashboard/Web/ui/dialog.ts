@@ -22,7 +22,7 @@ const dialog = byId("question") as HTMLDialogElement;
 // A result may contain a secret.
 dialog.addEventListener("close", () => dialog.open || dialog.replaceChildren());
 
-export function openDialog(step: Step, previous?: HTMLFormElement): HTMLFormElement {
+export function openDialog(step: Step, previous?: HTMLFormElement): void {
   const { title, content, confirm, danger, isAutomatic, submit } = step;
   const progress = make("output", { class: "small quiet" });
   const problem = make("p", { role: "alert", class: "needs-you" });
@@ -31,6 +31,7 @@ export function openDialog(step: Step, previous?: HTMLFormElement): HTMLFormElem
     previous && button(t("Back"), () => show(previous)),
     button(submit ? t("Cancel") : t("Close"), () => dialog.close()),
     submit && send));
+  const initial = new Values(form);
   const isShown = () => form.isConnected && dialog.open;
 
   form.addEventListener("submit", async event => {
@@ -40,7 +41,7 @@ export function openDialog(step: Step, previous?: HTMLFormElement): HTMLFormElem
     problem.textContent = "";
     progress.textContent = t("Please wait…");
     try {
-      const next = await submit(new Values(form));
+      const next = await submit(new Values(form, initial));
       // A preview that arrives late must not reopen the dialog, or replace another one. A result may be the only copy of a token.
       if (next?.submit && isShown()) openDialog(next, isAutomatic || next.isAutomatic ? undefined : form);
       else if (next && !next.submit) showResult(next, isShown());
@@ -57,7 +58,6 @@ export function openDialog(step: Step, previous?: HTMLFormElement): HTMLFormElem
 
   show(form);
   if (isAutomatic) form.requestSubmit();
-  return form;
 }
 
 /** A result waits for a dialog that was opened in the meantime. */

@@ -5,8 +5,21 @@ import { type Attributes, type Child, make } from "./dom.js";
 export class Values {
   private readonly data: FormData;
 
-  constructor(form?: HTMLFormElement) {
+  constructor(form?: HTMLFormElement, private readonly initial?: Values) {
     this.data = new FormData(form);
+  }
+
+  isEdited(name: string): boolean {
+    return this.text(name) !== (this.initial?.text(name) ?? "");
+  }
+
+  hasEdits(): boolean {
+    return [...this.data.keys(), ...this.initial?.data.keys() ?? []].some(name => this.isEdited(name));
+  }
+
+  /** Leaves out the settings whose fields were not edited, so that a concurrent change to them survives. */
+  onlyEdited<Settings extends object>(settings: Settings): Partial<Settings> {
+    return Object.fromEntries(Object.entries(settings).filter(([name]) => this.isEdited(name))) as Partial<Settings>;
   }
 
   text(name: string): string {
@@ -52,12 +65,12 @@ export const field = (label: string, name: string, { hint, ...attributes }: Attr
 export const numberField = (label: string, name: string, attributes?: Attributes & { hint?: string }) =>
   field(label, name, { inputmode: "numeric", ...attributes });
 
-/** A secret is only ever sent, so its field is never filled in. */
-export const secretField = (label: string, name: string, hint?: string) =>
-  field(label, name, { type: "password", dir: "ltr", autocomplete: "new-password", required: true, hint });
+/** A secret is only ever sent, so its field is never filled in. Left empty, it keeps a stored secret. */
+export const secretField = (label: string, name: string, { isStored, hint }: { isStored: boolean; hint?: string }) => field(label, name,
+  { type: "password", dir: "ltr", autocomplete: "new-password", required: !isStored, placeholder: isStored && t("Unchanged"), hint });
 
 export const textArea = (label: string, name: string, text: string, placeholder?: string) =>
-  labeled(label, make("textarea", { name, ...plainText, dir: "ltr", rows: 14, required: true, placeholder }, text));
+  labeled(label, make("textarea", { name, ...plainText, dir: "ltr", rows: 14, placeholder }, text));
 
 export const checkbox = (label: string, name: string, attributes?: Attributes) =>
   make("label", { class: "check" }, make("input", { type: "checkbox", name, ...attributes }), make("span", {}, label));

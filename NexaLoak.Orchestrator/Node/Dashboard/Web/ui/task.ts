@@ -21,6 +21,8 @@ export interface Task<R extends Route> {
   content?: Child;
   confirm: string;
   danger?: boolean;
+  /** The form edits stored settings, so saving it unchanged sends nothing. */
+  isEditor?: boolean;
   /** The confirmed request also gets the preview's response. */
   request: (values: Values, previewed?: ResponseOf<R>) => RequestOf<R>;
   upload?: (values: Values) => Blob;
@@ -35,11 +37,11 @@ export interface Task<R extends Route> {
 }
 
 /** Opens the dialog of a task, or asks for a login that may perform it. */
-export function ask<R extends Route>(task: Task<R>): HTMLFormElement | undefined {
+export function ask<R extends Route>(task: Task<R>): void {
   const { title, content, confirm, danger, preview } = task;
   if (!may(task.scope)) {
     askForToken(t("This action needs a login with the scope {scope}.", { scope: task.scope }));
-    return undefined;
+    return;
   }
 
   // It would seem to be this dialog's result.
@@ -77,8 +79,13 @@ export function ask<R extends Route>(task: Task<R>): HTMLFormElement | undefined
     return shown ? { title, confirm, danger, ...shown, submit } : submit();
   }
 
-  if (!preview) return openDialog({ title, content, confirm, danger, submit: apply });
-  if (task.previewsOnlyRisks) return openDialog({ title, content, confirm, danger, submit: check });
+  async function start(values: Values): Promise<Step | undefined> {
+    if (!task.isEditor || values.hasEdits() || mayBeApplied) return await (preview ? check(values) : apply(values));
+    say(t("Nothing was changed."));
+    return undefined;
+  }
+
+  if (!preview || task.previewsOnlyRisks) return openDialog({ title, content, confirm, danger, submit: start });
   const fields = make("div", { class: "fields" }, content);
-  return openDialog({ title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: check });
+  openDialog({ title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: start });
 }

@@ -51,6 +51,7 @@ const rename = (user: User) => ask({
   ...about(user, t("Rename"), t("The links keep working. A shop bot knows the user only by the old name."),
     field(t("New name"), "newName", { value: user.name, required: true })),
   route: "POST /users/{name}/rename",
+  isEditor: true,
   request: values => ({ name: user.name, newName: values.text("newName") }),
   done: ({ name }) => {
     if (selectedNames.delete(user.name)) selectedNames.add(name);

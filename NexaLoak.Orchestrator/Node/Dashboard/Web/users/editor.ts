@@ -2,7 +2,7 @@ import { call } from "../api/client.js";
 import type { User } from "../api/schema.js";
 import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
-import { checkbox, field, fillIn, numberField, pair, shortcuts, Values } from "../ui/fields.js";
+import { checkbox, field, fillIn, numberField, pair, shortcuts, type Values } from "../ui/fields.js";
 import { plainBytes } from "../ui/format.js";
 import { forceFor, impactPreview } from "../ui/impact.js";
 import { go, userLink } from "../ui/route.js";
@@ -44,8 +44,8 @@ export function settingFields(user?: User): Child {
 const withUnit = (text: string, unit: string) => /^[+-]?\p{Nd}*[.,٫]?\p{Nd}+$/u.test(text) && Number(text) !== 0 ? text + unit : text;
 
 /** Only what differs from the form's first values is sent, so that a concurrent change to another field survives. */
-export function changedSettings(values: Values, before = new Values()) {
-  const differs = (name: string) => values.text(name) !== before.text(name);
+export function changedSettings(values: Values) {
+  const differs = (name: string) => values.isEdited(name);
   return {
     ...(differs("expires") || differs("onHold"))
       && { expiresText: withUnit(values.text("expires"), "d") || "never", onHold: values.isChecked("onHold") },
@@ -103,21 +103,16 @@ export const addUser = () => ask({
   },
 });
 
-export function editUser(user: User): void {
-  const before: Values = new Values(ask({
-    route: "PATCH /users/{name}",
-    scope: "users",
-    title: t("Edit {name}", { name: user.name }),
-    content: settingFields(user),
-    confirm: t("Save"),
-    request: (values, previewed) => {
-      const changes = changedSettings(values, before);
-      if (!Object.keys(changes).length) throw new Error(t("Nothing was changed."));
-      return { name: user.name, ...changes, ...forceFor(previewed?.impact) };
-    },
-    verify: () => requireSameAccount(user),
-    previewsOnlyRisks: true,
-    preview: ({ impact }) => impact ? impactPreview(impact) : undefined,
-    done: savedText,
-  }));
-}
+export const editUser = (user: User) => ask({
+  route: "PATCH /users/{name}",
+  scope: "users",
+  title: t("Edit {name}", { name: user.name }),
+  content: settingFields(user),
+  confirm: t("Save"),
+  isEditor: true,
+  request: (values, previewed) => ({ name: user.name, ...changedSettings(values), ...forceFor(previewed?.impact) }),
+  verify: () => requireSameAccount(user),
+  previewsOnlyRisks: true,
+  preview: ({ impact }) => impact ? impactPreview(impact) : undefined,
+  done: savedText,
+});

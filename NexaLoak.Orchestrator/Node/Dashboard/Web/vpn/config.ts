@@ -61,6 +61,7 @@ const editText = (opened?: VpnTemplate) => ask({
   scope: "admin",
   title: t("Edit the VPN config"),
   content: textArea(t("Xray or V2Ray config"), "content", opened?.content ?? ""),
+  isEditor: true,
   confirm: t("Roll out"),
   request: (values, previewed) => ({ content: values.text("content"), ...forceFor(previewed?.impact) }),
   preview: async update => {
