@@ -67,6 +67,8 @@ public sealed class NewFleetTests
         await _page.WaitAsync("document.querySelectorAll('#setup li').length === 2");
         string login = await _page.ReadAsync("localStorage.nexaloak");
         await _page.TapAsync("Log out");
+        await _page.ShowsAsync("Once the last admin login ends");
+        await _page.AnswerAsync("Log out");
         await _page.ShowsAsync("Log in to see the fleet");
         await _page.InspectAsync("login");
         Assert.That((await _fleet.Connect(token: login).V2Async("GET", "caller")).Status, Is.EqualTo(401));

@@ -7,11 +7,12 @@ import { bytes, number, rate, sum } from "../ui/format.js";
 import { card, columns } from "../ui/widgets.js";
 import { announcementsCard } from "./announcements.js";
 import { incidentsCard, operationsCard } from "./incidents.js";
-import { setupCard } from "./setup.js";
+import { expiryCard, setupCard } from "./setup.js";
 import { trafficCard } from "./traffic.js";
 
 export const overviewPage = (fleet: Fleet): Child => [
   make("h1", { class: "unseen" }, t("Overview")),
+  expiryCard(),
   setupCard(),
   figures(fleet),
   columns(

@@ -56,7 +56,8 @@ export const setUpTelegram = () => ask({
       make("li", {}, t("Get your user ID from @userinfobot."))),
     secretField(t("Bot token"), "token", { isStored: false }),
     numberField(t("Your user ID"), "user", { required: true }),
-    scopeFields([]),
+    scopeFields(["admin"]),
+    hint(t("A link from /login has only the permissions of your Telegram account.")),
   ],
   request: values => ({ token: values.text("token"), accountId: String(values.integer("user")), scopes: scopesOf(values) }),
 });

@@ -8,38 +8,44 @@ import { clock, utcDay } from "../ui/format.js";
 import { qrCode } from "../ui/qr.js";
 import { ask } from "../ui/task.js";
 import { button, card, copyable, facts, hint, isolated, loaded, note, paragraph, rows } from "../ui/widgets.js";
+import { allTokens, loadEntrances } from "./lockout.js";
+import { revoke } from "./revoke.js";
 import { scopeFields, scopesOf, scopesText } from "./scopes.js";
 
 // A login is a token, and so is a login link that has not been used.
 const isLogin = (token: Token) => /^(login|link)-/.test(token.name);
 
 export function accessCards(): Child {
-  const tokens = load("GET /tokens", { limit: 1000 });
+  const tokens = load("GET /tokens", allTokens);
   const existing = tokens.value?.items;
-  const list = (logins: boolean) =>
-    loaded(tokens, ({ items }) => rows(items.filter(token => isLogin(token) === logins).map(tokenRow), t("None yet.")));
+  const entrances = loadEntrances();
+  const list = (logins: boolean) => loaded(tokens, ({ items }) => rows(
+    items.filter(token => isLogin(token) === logins).map(token => tokenRow(token, () => revoke(token.name, items, entrances))),
+    t("None yet.")));
   return [
     card("logins", t("Logins"), button(t("Log in another device…"), createLink), list(true)),
     card("tokens", t("API tokens"), existing && button(t("Create a token…"), () => createToken(existing)), list(false)),
   ];
 }
 
-const tokenRow = ({ name, scopes, expiresAt }: Token): [Child, Child] => [
+const tokenRow = ({ name, scopes, expiresAt, createdBy }: Token, onRevoke: () => void): [Child, Child] => [
   [
     isolated(name),
     name === caller?.name && ` · ${t("this device")}`,
     note(scopesText(scopes), expiresAt && ` · ${t("until {day}", { day: utcDay(expiresAt) })}`),
+    note(t("created by {name}", { name: createdBy })),
   ],
-  button(t("Revoke…"), () => revoke(name), { "aria-label": `${t("Revoke…")} ${name}` }),
+  button(t("Revoke…"), onRevoke, { "aria-label": `${t("Revoke…")} ${name}` }),
 ];
 
-const createToken = (existing: readonly Token[]) => ask({
+export const createToken = (existing: readonly Token[], { isForOwner = false } = {}) => ask({
   route: "PUT /tokens/{name}",
   scope: "admin",
   title: t("Create a token"),
   content: [
-    field(t("Name"), "name", { required: true }),
-    scopeFields([]),
+    isForOwner && paragraph(t("Keep this token in a password manager. It logs you in on any device.")),
+    field(t("Name"), "name", { required: true, value: isForOwner && "owner" }),
+    scopeFields(isForOwner ? ["admin"] : []),
     numberField(t("Days of validity"), "days", { hint: t("Optional") }),
   ],
   confirm: t("Create"),
@@ -51,7 +57,7 @@ const createToken = (existing: readonly Token[]) => ask({
   done: ({ token }) => ({ title: t("The new token"), content: [copyable(token ?? ""), hint(t("It is shown only once."))] }),
 });
 
-const createLink = () => ask({
+export const createLink = () => ask({
   route: "POST /login-links",
   scope: "admin",
   title: t("Log in another device"),
@@ -67,15 +73,4 @@ const createLink = () => ask({
       hint(t("It works once, until {time}.", { time: clock(expiresAt) })),
     ],
   }),
-});
-
-const revoke = (name: string) => ask({
-  route: "DELETE /tokens/{name}",
-  scope: "admin",
-  title: t("{action}: {name}", { action: t("Revoke"), name }),
-  content: paragraph(t("The device or program that uses it loses access at once.")),
-  confirm: t("Revoke"),
-  danger: true,
-  request: () => ({ name }),
-  done: () => t("Done."),
 });

@@ -1,5 +1,6 @@
 import { ApiError, call, messageOf, storeToken } from "../api/client.js";
 import { caller, endSessionEverywhere, logInWith, resumeSession } from "../api/session.js";
+import { allTokens, endsLastLogin, lockoutWarning, risksLockout } from "../settings/lockout.js";
 import { t } from "../texts/translate.js";
 import { openDialog } from "../ui/dialog.js";
 import { make, redraw } from "../ui/dom.js";
@@ -43,7 +44,10 @@ async function useCode(code: string): Promise<void> {
   redraw();
 }
 
-const howToLogIn = () => t("To get a login link, run 'nexaloak dashboard', or send /login to your fleet's Telegram bot.");
+const howToLogIn = () => [
+  t("To get a login link, run 'nexaloak dashboard', or send /login to your fleet's Telegram bot."),
+  caller && ` ${t("A link from /login has only the permissions of your Telegram account.")}`,
+];
 
 export function loginPage(reason?: string): HTMLElement {
   const code = loginCode();
@@ -72,7 +76,17 @@ export function askForToken(reason?: string): void {
   });
 }
 
+/** Asks first if this is the last admin login, or if the server cannot tell. */
 export async function logOut(): Promise<void> {
+  const name = caller?.name ?? "";
+  const warning = risksLockout() && await Promise.all([call("GET /tokens", allTokens), call("GET /alert-config", {})]).then(
+    ([{ items: tokens }, alerts]) => endsLastLogin({ tokens, alerts }, [name]) && lockoutWarning(),
+    (error: unknown) => caller && [paragraph(messageOf(error)), lockoutWarning()]);
+  if (!warning) return endLogin();
+  openDialog({ title: t("Log out"), content: warning, confirm: t("Log out"), danger: true, submit: endLogin });
+}
+
+async function endLogin(): Promise<undefined> {
   const unlessRevoked = (error: unknown) => error instanceof ApiError && error.status === 401 ? undefined : messageOf(error);
   const failure = await call("POST /logout", {}).then(() => undefined, unlessRevoked);
   endSessionEverywhere();
