@@ -1,9 +1,11 @@
 using System.Text.Json;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Dashboard;
 
@@ -13,6 +15,7 @@ internal static class DashboardStream
     // Some of the status, such as the lack of a leader, changes without a new state.
     private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxAgeWithoutLeader = TimeSpan.FromSeconds(10);
 
     public static readonly ApiOperation<EmptyRequest, IResult> Operation = new(
         new FleetStatusJson(ContractJson.CreateOptions()),
@@ -38,7 +41,11 @@ internal static class DashboardStream
         FleetState state = services.GetRequiredService<FleetState>();
         TimeProvider time = services.GetRequiredService<TimeProvider>();
         var patches = new StatusPatches(time);
-        while (true)
+        IRaft raft = services.GetRequiredService<IRaft>();
+        long started = time.GetTimestamp();
+
+        // At the admin URL, the page's next request may reach a voter that has a leader.
+        while (!AdminSocket.HasCarried(response.HttpContext) || raft.Status.IsReady || time.GetElapsedTime(started) < MaxAgeWithoutLeader)
         {
             FleetData known = state.View.Fleet;
             if (patches.Next(JsonSerializer.SerializeToNode(reader.Read(), ApiJson.Default.LiveStatus)!) is { } patch)

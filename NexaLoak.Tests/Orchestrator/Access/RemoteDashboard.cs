@@ -20,11 +20,11 @@ internal sealed class RemoteDashboard(EmbeddedFleet fleet) : IAsyncDisposable
 
     public Uri Url { get; } = new($"https://{AdminVisitor.Name}:{Alone.FreePort()}/0123456789abcdef/");
 
-    public async Task StartAsync()
+    public async Task StartAsync(params string[] peers)
     {
         string config = _files.Merge($$"""{ "port": {{Url.Port}}, "listen": "127.0.0.1" }""").ToJsonString();
         string pem = SelfSigned.Pem(AdminVisitor.Name, AdminVisitor.Name);
-        var admin = new AdminSiteSettings(AdminVisitor.Name, Url.AbsolutePath.Trim('/'), pem, AdminSocket.PathIn(fleet.Files.Data), []);
+        var admin = new AdminSiteSettings(AdminVisitor.Name, Url.AbsolutePath.Trim('/'), pem, AdminSocket.PathIn(fleet.Files.Data), peers);
         await File.WriteAllTextAsync(AdminSiteSettings.FileIn(_files.Server.RuntimeDirectory), admin.ToJson());
         _site = SiteServer.Build(SiteSettings.In(config)!, _ => { });
         await _site.StartAsync();

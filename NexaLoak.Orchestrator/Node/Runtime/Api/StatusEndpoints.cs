@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Mvc;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using Raft.Core.Node;
 
@@ -16,7 +17,7 @@ internal static class StatusEndpoints
 
         // These say next to nothing, and load balancers ask for them by names of their own.
         routes.MapGet("/healthz", ([FromServices] IRaft raft, [FromServices] DataDisk disk) => Healthz(raft.Status, disk.Danger));
-        routes.MapGet("/readyz", ([FromServices] IRaft raft) => Readyz(raft.Status));
+        routes.MapGet("/readyz", ([FromServices] IRaft raft) => Readyz(raft.Status)).ServeAtAdminUrl();
     }
 
     /// <summary>Whether the process is of any use: what may pass, as a lost leader, is no reason to start it anew.</summary>

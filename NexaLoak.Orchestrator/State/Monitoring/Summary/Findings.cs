@@ -131,13 +131,15 @@ internal static class Findings
             Message.Of("electing", $"The voters are electing one."),
             PatienceMs,
             Message.Of("restore_majority",
-                $"Check that nexaloak is running on {Message.List(others):servers}, and that the voters can reach each other: "
+                $"See the status on {Message.List(others):servers}. If there is a leader, repair the network of {view.Name:server}. "
+                + $"Otherwise, check that nexaloak is running on the voters, and that they can reach each other: "
                 + $"{count / 2 + 1:needed} of {count:voters} are needed."))
         {
             OverdueProblem =
                 Message.Of("no_majority", $"No leader: {view.Name:server} cannot reach a majority of the {count:voters} voters"),
             OverdueAction = Message.Of("no_changes_without_leader",
-                $"Without a leader the fleet makes no changes: DNS stays unchanged, and running servers keep serving."),
+                $"{view.Name:server} accepts no changes. If the other voters have a majority, they still manage the fleet and its DNS. "
+                + $"Running servers keep serving."),
         }.At(view.NowUnixMs);
     }
 

@@ -68,6 +68,35 @@ internal sealed class AdminProxyTests
         );
     }
 
+    [TestCase(true, true, "n1", false)]
+    [TestCase(false, true, "n2", false)]
+    [TestCase(false, false, "n1", true)]
+    public async Task A_voter_without_a_leader_passes_requests_on_or_closes_the_connection(
+        bool hasLeader,
+        bool peerHasLeader,
+        string answering,
+        bool closes
+    )
+    {
+        using SiteFiles first = new(),
+            second = new();
+        await using WebApplication site = await StartSiteAsync(first, "127.0.0.1", _pem, "127.0.0.3", "127.0.0.2");
+        await using WebApplication peer = await StartSiteAsync(second, "127.0.0.2", _pem, "127.0.0.1");
+        await using WebApplication node = await StartNodeAsync(first, "n1", hasLeader);
+        await using WebApplication peerNode = await StartNodeAsync(second, "n2", peerHasLeader);
+        using HttpClient browser = AdminVisitor.Create(IPAddress.Loopback);
+        browser.DefaultRequestHeaders.ConnectionClose = false;
+
+        // A loaded machine can exceed the timeout of the search.
+        await Eventually.ReadsAsync(AskAsync, answer => answer == (answering, closes), "the right voter answers");
+
+        async Task<(string, bool)> AskAsync()
+        {
+            using HttpResponseMessage response = await browser.PostAsync($"https://{AdminVisitor.Name}:{_port}/{Secret}/api/user", null);
+            return ((await response.Content.ReadAsStringAsync()).Split(' ')[0], response.Headers.ConnectionClose is true);
+        }
+    }
+
     private async Task<string> PostAsync(HttpClient bot, string path)
     {
         using var body = new StringContent("order");
@@ -85,13 +114,14 @@ internal sealed class AdminProxyTests
         return site;
     }
 
-    private static async Task<WebApplication> StartNodeAsync(SiteFiles files, string name)
+    private static async Task<WebApplication> StartNodeAsync(SiteFiles files, string name, bool hasLeader = true)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.ListenAdmin(AdminSocket.PathIn(files.Server.StateDirectory)));
         WebApplication node = builder.Build();
         node.Run(async http =>
         {
+            http.Response.StatusCode = !hasLeader && http.Request.Path == "/readyz" ? 503 : 200;
             using var body = new StreamReader(http.Request.Body);
             string target = http.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget;
             await http.Response.WriteAsync(

@@ -18,7 +18,7 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
     /// <summary>The error for a change that no leader has received.</summary>
     public static readonly Message NoLeader = Message.Of(
         "no_leader",
-        $"The fleet has no leader, so it cannot accept changes. Check 'nexaloak status', and try again when it has a leader."
+        $"This server has no leader, so it cannot accept changes. Check 'nexaloak status', and try again later or on another voter."
     );
 
     private const int IdBytes = 16;

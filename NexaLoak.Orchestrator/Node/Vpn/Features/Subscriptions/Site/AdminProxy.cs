@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -10,12 +11,13 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 
 /// <summary>
 /// Passes requests for the admin URL to this voter's node. The site outlives the node, and clients try no other address after an error.
-/// So while the node is down, the requests go to another voter's site.
+/// So while the node is down or has no leader, the requests go to another voter's site.
 /// </summary>
 internal sealed class AdminProxy : IDisposable
 {
     private const string ForwardedHeader = "Nexaloak-Forwarded";
     private const string Subscriptions = "/sub/";
+    private const string Readiness = "/readyz";
     private const int HttpsPort = 443;
     private const int MaxBufferedBytes = 1 << 20;
 
@@ -26,6 +28,7 @@ internal sealed class AdminProxy : IDisposable
 
     private readonly AdminSite _admin;
     private readonly string _domain;
+    private readonly ReadyPeerSearch _search = new(TimeProvider.System);
     private readonly HttpMessageInvoker _peers;
     private readonly HttpMessageInvoker _node = ReverseProxy.Client(
         new SocketsHttpHandler
@@ -81,8 +84,7 @@ internal sealed class AdminProxy : IDisposable
             return false;
         }
 
-        using HttpResponseMessage response = await SendAsync(context, settings, target);
-        await ReverseProxy.CopyAsync(response, context, context.RequestAborted);
+        await ForwardAsync(context, settings, target);
         return true;
     }
 
@@ -93,7 +95,51 @@ internal sealed class AdminProxy : IDisposable
         _peers.Dispose();
     }
 
-    private async Task<HttpResponseMessage> SendAsync(HttpContext context, AdminSiteSettings settings, string target)
+    private async Task ForwardAsync(HttpContext context, AdminSiteSettings settings, string target)
+    {
+        string[] peers = context.Request.Headers.ContainsKey(ForwardedHeader) ? [] : [.. settings.Peers];
+
+        // After a rollback the node may be older than this site, and answer 404.
+        bool needsPeer = peers.Length > 0 && await ProbeAsync(context, settings, peer: null) is null or HttpStatusCode.ServiceUnavailable;
+        string? ready = needsPeer
+            ? await _search.FindAsync(peers, async peer => await ProbeAsync(context, settings, peer) == HttpStatusCode.OK)
+            : null;
+        string?[] voters = [ready, null, .. peers];
+        using HttpResponseMessage response = await SendAsync(context, settings, target, new Queue<string?>(voters.Distinct()));
+
+        // The majority removes a cut-off voter from DNS, but a browser looks the name up only for a new connection.
+        // The page's files, which have an ETag, are the same everywhere and keep theirs.
+        if (needsPeer && ready is null && response.Headers.ETag is null)
+        {
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+
+        await ReverseProxy.CopyAsync(response, context, context.RequestAborted);
+    }
+
+    // Null if the voter does not answer.
+    private async Task<HttpStatusCode?> ProbeAsync(HttpContext context, AdminSiteSettings settings, string? peer)
+    {
+        using var timeout = new CancellationTokenSource(ConnectTimeout);
+        using var request = new HttpRequestMessage(HttpMethod.Get, BaseUrl(context, settings, peer) + Readiness);
+        try
+        {
+            using HttpResponseMessage response = await SendToAsync(peer, request, context, settings, timeout.Token);
+            return response.StatusCode;
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        {
+            return null;
+        }
+    }
+
+    // Null stands for this voter's own node.
+    private async Task<HttpResponseMessage> SendAsync(
+        HttpContext context,
+        AdminSiteSettings settings,
+        string target,
+        Queue<string?> untried
+    )
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         timeout.CancelAfter(ResponseTimeout);
@@ -110,16 +156,16 @@ internal sealed class AdminProxy : IDisposable
             await context.Request.Body.CopyToAsync(body, timeout.Token);
         }
 
-        var untried = new Queue<string>(context.Request.Headers.ContainsKey(ForwardedHeader) ? [] : settings.Peers);
-        for (string? peer = null; ; peer = untried.Dequeue())
+        while (true)
         {
+            string? peer = untried.Dequeue();
             context.Request.Body = isStreamed ? context.Request.Body : new MemoryStream(body.ToArray());
-            HttpRequestMessage request = peer is null ? ToNode(context, settings, target) : ToPeer(context, settings, target, peer);
+            HttpRequestMessage request = ReverseProxy.Request(context, BaseUrl(context, settings, peer), target);
             request.Headers.ExpectContinue = isStreamed;
             context.Response.RegisterForDispose(request);
             try
             {
-                return await (peer is null ? _node : _peers).SendAsync(request, timeout.Token);
+                return await SendToAsync(peer, request, context, settings, timeout.Token);
             }
             catch (Exception error) when (untried.Count > 0 && CanRepeat(request, isStreamed, error))
             {
@@ -128,21 +174,29 @@ internal sealed class AdminProxy : IDisposable
         }
     }
 
-    private static HttpRequestMessage ToNode(HttpContext context, AdminSiteSettings settings, string target)
-    {
-        HttpRequestMessage request = ReverseProxy.Request(context, "http://node", target);
-        request.Options.Set(SocketPath, settings.Socket);
-        request.Headers.Add(AdminSocket.VisitorHeader, context.Connection.RemoteIpAddress!.ToString());
-        return request;
-    }
+    private static string BaseUrl(HttpContext context, AdminSiteSettings settings, string? peer) =>
+        peer is null
+            ? "http://node"
+            : FormattableString.Invariant($"https://{peer}:{context.Request.Host.Port ?? HttpsPort}/{settings.SecretPath}");
 
-    private static HttpRequestMessage ToPeer(HttpContext context, AdminSiteSettings settings, string target, string peer)
+    private Task<HttpResponseMessage> SendToAsync(
+        string? peer,
+        HttpRequestMessage request,
+        HttpContext context,
+        AdminSiteSettings settings,
+        CancellationToken cancellationToken
+    )
     {
-        string origin = FormattableString.Invariant($"https://{peer}:{context.Request.Host.Port ?? HttpsPort}");
-        HttpRequestMessage request = ReverseProxy.Request(context, origin, $"/{settings.SecretPath}{target}");
+        if (peer is null)
+        {
+            request.Options.Set(SocketPath, settings.Socket);
+            request.Headers.Add(AdminSocket.VisitorHeader, context.Connection.RemoteIpAddress!.ToString());
+            return _node.SendAsync(request, cancellationToken);
+        }
+
         request.Headers.Host = settings.Name;
         request.Headers.Add(ForwardedHeader, "1");
-        return request;
+        return _peers.SendAsync(request, cancellationToken);
     }
 
     // A request that may have arrived is repeated only if its method is idempotent, and its body was kept.
