@@ -28,6 +28,22 @@ public sealed class StoppedServiceTests
         Assert.That(FleetSummary.Of(log.State.View.Fleet, RolloutLog.LeaderView).Verdict.You, Does.Contain(remedy));
     }
 
+    [TestCase(7_000, "Handled: The VPN service of n4 is starting")]
+    [TestCase(StartupFindings.LimitMs, "NeedsYou: The VPN service of n4 is down")]
+    public void A_server_that_has_just_joined_gets_time_to_start(long ageMs, string expected)
+    {
+        FakeLog log = RolloutLog.Create(3);
+        log.Require(FleetBuilder.Register(4), proposer: 4);
+        log.Require(FleetBuilder.JudgeService(4, isDown: true));
+        NodeView view = RolloutLog.LeaderView with { NowUnixMs = log.State.View.Fleet.Nodes["n4"].RegisteredUnixMs + ageMs };
+
+        Verdict finding = FleetSummary
+            .Of(log.State.View.Fleet, view)
+            .Problems.Single(one => one.Problem.Code is "vpn_starting" or "vpn_down");
+
+        Assert.That($"{finding.Level}: {finding.Headline}", Is.EqualTo(expected));
+    }
+
     [TestCase(true, 0)]
     [TestCase(false, 1)]
     public void A_crashed_server_takes_commands_as_soon_as_its_node_is_back(bool isBack, int unreached)

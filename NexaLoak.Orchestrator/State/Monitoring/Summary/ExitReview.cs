@@ -59,6 +59,7 @@ internal static class ExitReview
     private static IEnumerable<Verdict> Service(FleetData fleet, NodeView view, ServerSummary? own) => own?.State switch
     {
         ServerState.Down when FaultOf(fleet, view) is { } fault => [CheckFindings.Fault(fleet, own, fault)],
+        ServerState.Down when StartupFindings.IsStarting(fleet, view, own.Name) => [StartupFindings.Of(fleet, view, [own])],
         ServerState.Down when !VpnFindings.AwaitsFirstDocument(fleet, view) =>
         [
             new Verdict(

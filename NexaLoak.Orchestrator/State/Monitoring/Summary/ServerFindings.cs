@@ -27,12 +27,15 @@ internal static class ServerFindings
         List<ServerSummary> rented = fleet.Machines.Limits is null ? [] : [.. In(ServerState.Crashed).Except(back).Where(server => fleet.Machines.Of(server.Name) is not null)];
         List<ServerSummary> answering = [.. In(ServerState.Down).Where(server => ServerReview.IsServiceBack(fleet, server.Name))];
         List<ServerSummary> faulty = [.. In(ServerState.Down).Where(server => CheckFindings.FaultOf(fleet, server.Name) is not null)];
+        List<ServerSummary> starting =
+            [.. In(ServerState.Down).Except(answering).Where(server => StartupFindings.IsStarting(fleet, view, server.Name))];
         return
         [
             .. displaced.Select(server => Displaced(fleet, server)),
             .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
             .. Find(rented, crashed => Replaced(fleet, view, crashed)),
-            .. Find([.. In(ServerState.Down).Except(answering).Except(faulty)], down => Down(fleet, view, down)),
+            .. Find([.. In(ServerState.Down).Except(answering).Except(faulty).Except(starting)], down => Down(fleet, view, down)),
+            .. Find(starting, joined => StartupFindings.Of(fleet, view, joined)),
             .. CheckFindings.Faults(fleet, faulty),
             .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),
             .. Find(In(ServerState.Unknown), Missing),

@@ -129,6 +129,8 @@ internal static class ServerReview
             { HasCrashed: true } => "crashed",
             _ when CheckFindings.FaultOf(fleet, node.Name) is { } fault => $"failed check: {fault}",
             _ when IsServiceBack(fleet, node.Name) => "its VPN service answers again: it must stay healthy for a while first",
+            { Condition: NodeCondition.ServiceDown } when StartupFindings.IsStarting(fleet, view, node.Name) =>
+                "its VPN service has not started yet",
             { Condition: NodeCondition.ServiceDown } => "its VPN service is down",
             _ when fleet.Bans.IsStanding(node) => $"banned: {fleet.Bans.Of(node)!.Describe()}",
             _ when fleet.Machines.IsTested(node.Name) => MachineReview.Describe(fleet.Machines.Of(node.Name)!),
