@@ -249,6 +249,12 @@ public sealed class DailyTaskTests
         await _page.InspectAsync("overview");
         await _page.GoAsync("users");
         await _page.ListsAsync("1–25 of 5,000 users", "Anna");
+
+        // The sixth row ends above whatever covers the bottom of the screen.
+        await _page.WaitAsync(
+            "(row => row.contains(document.elementFromPoint(innerWidth / 2, row.getBoundingClientRect().bottom + scrollY - 2)))"
+                + "(document.querySelectorAll('.users tbody tr')[5])"
+        );
     }
 
     private async Task ListUsersAsync()

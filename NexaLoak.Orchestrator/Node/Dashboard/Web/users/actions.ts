@@ -38,7 +38,7 @@ const extend = (user: User) => ask({
   done: limitsText,
 });
 
-const toggle = (user: User) => ask({
+export const toggle = (user: User) => ask({
   ...user.enabled
     ? about(user, t("Disable"), t("The user is disconnected, and cannot connect until you enable the account."))
     : about(user, t("Enable"), t("The same links work again, within the account's expiry and quota.")),

@@ -10,6 +10,7 @@ import { changeUsers } from "./bulk.js";
 import { expiryText, lastDay, stateBadge, usageText, usedBytes } from "./describe.js";
 import { addUser } from "./editor.js";
 import { currentFilter, currentQuery, filterForm, offset, pageSize, selectedNames, turnTo } from "./filter.js";
+import { rowButtons } from "./shortcuts.js";
 import { exportUsers, importUsers } from "./transfer.js";
 
 /** The list of users. The server searches, filters, sorts and pages. */
@@ -75,12 +76,13 @@ function selecting(users: readonly User[]) {
 
 const userTable = (users: readonly User[]) => table("users",
   [[checkbox(t("Select this page"), "all", selecting(users)), "select"], [t("Name")], [t("State")], [t("Used")], [t("Expires")],
-    [t("Last seen")]],
+    [t("Last seen")], [t("Action"), "buttons"]],
   users.map(user => make("tr", {},
     cell(make("input", { type: "checkbox", "aria-label": t("Select {name}", { name: user.name }), ...selecting([user]) }), "select"),
     make("th", { scope: "row" }, make("a", { href: userLink(user.name) }, isolated(user.name)),
       user.note && make("span", { class: "note", dir: "auto" }, user.note)),
     cell(stateBadge(user), "state"),
     cell([usageText(user), user.quotaBytes ? bar(usedBytes(user) / user.quotaBytes) : null], "used"),
-    make("td", { "data-label": t("Expires") }, expiryText(user, lastDay)),
-    make("td", { "data-label": t("Last seen") }, ago(user.lastSeenAt)))));
+    cell(expiryText(user, lastDay), user.expiresAt || user.holdSeconds ? "expires" : "wide"),
+    cell(ago(user.lastSeenAt), "wide"),
+    cell(rowButtons(user), "buttons"))));

@@ -1,0 +1,37 @@
+using System.Text.Json.Nodes;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Dashboard;
+
+/// <summary>The buttons in the list of users.</summary>
+[Parallelizable]
+[Long]
+internal sealed class UserRowTests : BrowserFleet
+{
+    [Test]
+    public async Task A_row_copies_the_link_shows_its_QR_code_and_switches_the_user()
+    {
+        await CallAsync("POST", "users", """{ "name": "anna" }""");
+        string link = (string)(await CallAsync("GET", "users/anna"))["links"]![0]!;
+        await LogInAsync();
+        await Page.GoAsync("users");
+        var permissions = new JsonObject { ["permissions"] = new JsonArray("clipboardReadWrite", "clipboardSanitizedWrite") };
+        await Browser.CallAsync("Browser.grantPermissions", permissions);
+
+        await Page.TapAsync("Copy: anna");
+        await Page.ShowsAsync("Copied.");
+        Assert.That((await Browser.EvaluateAsync("navigator.clipboard.readText()")).GetString(), Is.EqualTo(link));
+
+        await Page.TapAsync("QR code: anna");
+        await Page.ShowsAsync(link);
+        await Page.WaitAsync("document.querySelector('dialog .qr')");
+        await Page.AnswerAsync("Close");
+
+        foreach ((string action, string state) in new[] { ("Disable", "disabled"), ("Enable", "active") })
+        {
+            await Page.TapAsync($"{action}: anna");
+            await Page.AnswerAsync(action);
+            Assert.That((string?)(await CallAsync("GET", "users/anna"))["state"], Is.EqualTo(state));
+        }
+    }
+}
