@@ -61,6 +61,19 @@ internal sealed record VpnStatusResponse(
     [property: Description("Why this node does not use the latest template. Null if it does.")] string? TemplateError
 );
 
+internal sealed record InboundsResponse(IReadOnlyList<InboundStatus> Inbounds);
+
+internal sealed record InboundStatus(
+    [property: Description("The tag, or the protocol and the port.")] string Name,
+    string Protocol,
+    [property: Description("The port in users' links. Without a link, the port or socket in the config.")] string Port,
+    [property: Description("Null if it has no link.")] string? Transport,
+    [property: Description("tls or reality. Null for neither, and if it has no link.")] string? Security,
+    [property: Description("The apps of the subscription page that can use it.")] IReadOnlyList<string> Apps,
+    [property: Description("Servers whose end-to-end check passes through it.")] IReadOnlyList<string> WorkingServers,
+    [property: Description("Servers where that check fails, or whose VPN service is down.")] IReadOnlyList<string> FailingServers
+);
+
 internal sealed record VpnServiceResponse(
     string Server,
     [property: Description("The requested state. The server applies it shortly afterwards.")] bool Stopped
@@ -115,6 +128,7 @@ internal sealed record EngineInstallation(
 [JsonSerializable(typeof(VpnTemplateResponse))]
 [JsonSerializable(typeof(VpnTemplateUpdateResponse))]
 [JsonSerializable(typeof(VpnConfigResponse))]
+[JsonSerializable(typeof(InboundsResponse))]
 [JsonSerializable(typeof(VpnStatusResponse))]
 [JsonSerializable(typeof(VpnServiceResponse))]
 [JsonSerializable(typeof(VpnRolloutResponse))]

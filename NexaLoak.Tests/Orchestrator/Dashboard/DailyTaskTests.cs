@@ -247,6 +247,11 @@ public sealed class DailyTaskTests
     {
         await _page.ShowsAsync("All well: 3 of 3 servers serve");
         await _page.InspectAsync("overview");
+        await _page.GoAsync("vpn");
+
+        // Servers on loopback run no end-to-end checks.
+        await _page.WaitAsync(@"/VLESS.* port \d+\s+Apps: Happ.*\s+Not tested yet/.test(inbounds.innerText)");
+        await _page.InspectAsync("inbounds");
         await _page.GoAsync("users");
         await _page.ListsAsync("1–25 of 5,000 users", "Anna");
 

@@ -42,7 +42,7 @@ internal sealed class VpnModule : IFeatureModule
     public void MapVoterRoutes(IEndpointRouteBuilder routes)
     {
         routes.MapVpn();
-        routes.MapOperations(VpnOperations.RollBack);
+        routes.MapOperations(VpnOperations.RollBack, VpnOperations.GetInbounds);
         routes.MapEngines();
         routes.MapServices();
         routes.MapVpnRollout();

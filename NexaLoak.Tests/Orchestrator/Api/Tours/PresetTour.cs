@@ -32,6 +32,7 @@ internal sealed class PresetTour : ITour
         var preset = new TourStep(PresetOperations.Get, Reality) { Contains = "${reality}" };
         yield return preset;
         yield return new(VpnOperations.SetTemplate, preset.Reply!.Body);
+        yield return new(VpnOperations.GetInbounds) { Contains = "\"transport\":\"xhttp\",\"security\":\"reality\",\"apps\":[\"Happ\"" };
         yield return new(RealityKeyOperations.Get) { Contains = "\"inUse\":true" };
         yield return new(PresetOperations.Get, Reality) { Contains = preset.Reply.Body };
 

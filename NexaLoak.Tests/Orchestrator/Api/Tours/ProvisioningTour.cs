@@ -123,6 +123,7 @@ internal sealed class ProvisioningTour : ITour
         yield return new(VpnOperations.GetTemplate) { Contains = "freedom" };
         yield return new(VpnOperations.GetConfig, Error: Conflict);
         yield return new(VpnOperations.GetStatus);
+        yield return new(VpnOperations.GetInbounds);
         yield return new(VpnRolloutOperations.Get) { Contains = "\"change\":null" };
         yield return new(VpnRolloutOperations.Force, Error: Conflict);
         yield return new(VpnRolloutOperations.Cancel);

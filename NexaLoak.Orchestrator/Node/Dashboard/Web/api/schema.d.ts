@@ -16,14 +16,15 @@ export type Operations = {
   "GET /backup": { scope: "admin"; request: Record<string, never>; response: File };
   "POST /backup/key": { scope: "admin"; request: Record<string, never>; response: BackupKey };
   "GET /backup/schedule": { scope: "admin"; request: Record<string, never>; response: BackupSchedule };
+  "PUT /backup/schedule": { scope: "admin"; request: { content: string }; response: BackupSchedule };
   "PATCH /backup/schedule": { scope: "admin"; request: { everyHours?: number | null; keep?: number | null; upload?: string | null };
     response: BackupSchedule };
-  "PUT /backup/schedule": { scope: "admin"; request: { content: string }; response: BackupSchedule };
   "GET /bans": { scope: "read"; request: { limit?: number; cursor?: string }; response: BanPage };
   "POST /bans/{name}/clear": { scope: "operate"; request: { name: string }; response: Ban };
   "POST /bans/{name}/confirm": { scope: "operate"; request: { name: string }; response: Ban };
   "GET /branding": { scope: "read"; request: Record<string, never>; response: Branding };
-  "PATCH /branding": { scope: "operate"; request: { title?: string | null; supportUrl?: string | null; app?: string | null }; response: Branding };
+  "PATCH /branding": { scope: "operate"; request: { title?: string | null; supportUrl?: string | null; app?: string | null };
+    response: Branding };
   "GET /caller": { scope: "read"; request: Record<string, never>; response: Caller };
   "GET /certificate": { scope: "read"; request: Record<string, never>; response: DomainCertificate };
   "POST /certificate/issue": { scope: "admin"; request: { authority: string; email?: string | null }; response: DomainCertificate };
@@ -190,6 +191,7 @@ export type Operations = {
   "POST /vpn/engine/release": { scope: "admin"; request: { version: string; engine?: "xray" | "v2ray" | null; baseUrl?: string | null;
     force?: boolean | null }; response: Engine };
   "POST /vpn/files": { scope: "admin"; request: Record<string, never>; response: VpnFile };
+  "GET /vpn/inbounds": { scope: "admin"; request: Record<string, never>; response: Inbounds };
   "GET /vpn/key": { scope: "admin"; request: Record<string, never>; response: RealityKey };
   "PUT /vpn/key": { scope: "admin"; request: { privateKey: string; force?: boolean | null }; response: RealityKeyUpdate };
   "POST /vpn/key/rotate": { scope: "admin"; request: { force?: boolean | null }; response: RealityKeyUpdate };
@@ -298,6 +300,9 @@ export type FleetStatus = { cluster: string; health: "healthy" | "recovering" | 
     degradedControllers: ReadonlyArray<DegradedControllerState> };
 export type ImportedUser = { name: string; result: "added" | "updated" | "unchanged" | "removed" | "skipped"; kept: ReadonlyArray<string>;
     lost: ReadonlyArray<string>; notes: ReadonlyArray<string> };
+export type InboundStatus = { name: string; protocol: string; port: string; transport: string | null; security: string | null;
+    apps: ReadonlyArray<string>; workingServers: ReadonlyArray<string>; failingServers: ReadonlyArray<string> };
+export type Inbounds = { inbounds: ReadonlyArray<InboundStatus> };
 export type Incident = { number: number; occurredAt: string; kind: string; server: string; address: string; note: string | null };
 export type IncidentPage = { items: ReadonlyArray<Incident>; total: number; nextCursor: string | null };
 export type JoinToken = { token: string | null; name: string | null; address: string | null; expiresAt: string; command: string | null };

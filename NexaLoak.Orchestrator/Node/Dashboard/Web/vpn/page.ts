@@ -4,6 +4,8 @@ import type { Child } from "../ui/dom.js";
 import { columns, pageHeader } from "../ui/widgets.js";
 import { configCard } from "./config.js";
 import { engineCard } from "./engine.js";
+import { inboundsCard } from "./inbounds.js";
 import { rolloutCard } from "./rollout.js";
 
-export const vpnPage = (fleet: Fleet): Child => [pageHeader(t("VPN")), columns([configCard(fleet), rolloutCard(fleet)], engineCard())];
+export const vpnPage = (fleet: Fleet): Child =>
+  [pageHeader(t("VPN")), columns([inboundsCard(), configCard(fleet), rolloutCard(fleet)], engineCard())];

@@ -2,10 +2,13 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
@@ -24,6 +27,10 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
     /// <summary>One item for each inbound that users connect to.</summary>
     /// <exception cref="OperatorException">The engine would fail as soon as it gets a user.</exception>
     public IReadOnlyList<VpnInbound> Describe() => [.. CheckAccess.UserInbounds(root).Select(Describe)];
+
+    /// <summary>The same inbounds, with their apps and their health in a fleet that runs this config.</summary>
+    public IReadOnlyList<InboundStatus> StatusIn(FleetData fleet) =>
+        [.. CheckAccess.UserInbounds(root).Select(inbound => StatusOf(inbound, fleet))];
 
     /// <summary>An inbound's name in messages.</summary>
     public static string NameOf(JsonObject inbound) =>
@@ -66,6 +73,26 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
         );
 
         VpnFeature Profile(ClientCore core) => Unless(server is null ? "it has no link" : core.WhyNot(server));
+    }
+
+    private InboundStatus StatusOf(JsonObject inbound, FleetData fleet)
+    {
+        ClientServer[] links =
+        [
+            .. InboundParser.SeatsOf(inbound).Select(seat => _parser.ForApp(inbound, seat, id: "").Server).OfType<ClientServer>(),
+        ];
+        ClientServer? link = links.FirstOrDefault();
+        ILookup<ServiceState, string> servers = InboundHealth.Of(fleet, NameOf(inbound));
+        return new InboundStatus(
+            NameOf(inbound),
+            CheckAccess.ProtocolOf(inbound),
+            link?.Port.ToString(CultureInfo.InvariantCulture) ?? $"{inbound["port"] ?? inbound["listen"]}",
+            link?.Network,
+            link?.Security is "none" ? null : link?.Security,
+            [.. ClientApps.For(system: null, links).Select(app => app.Name)],
+            [.. servers[ServiceState.Up]],
+            [.. servers[ServiceState.Down]]
+        );
     }
 
     private VpnFeature Subscription()

@@ -87,6 +87,15 @@ internal static class VpnOperations
         (_, context) => new VpnStatusResponse(context.Get<ServedConfiguration>().Refusal.NullIfEmpty())
     );
 
+    public static readonly ApiOperation<EmptyRequest, InboundsResponse> GetInbounds = new(
+        Json,
+        "getVpnInbounds",
+        "GET /vpn/inbounds",
+        Scopes.Admin,
+        "Show the stable config's inbounds, with their apps and health.",
+        (_, context) => new InboundsResponse(context.Get<VpnTemplateService>().ListInbounds())
+    );
+
     /// <summary>Adds the routes.</summary>
     public static void MapVpn(this IEndpointRouteBuilder routes) =>
         routes.MapOperations(GetTemplate, SetTemplate, UploadFile, GetConfig, GetStatus);

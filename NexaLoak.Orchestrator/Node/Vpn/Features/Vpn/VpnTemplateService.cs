@@ -45,6 +45,13 @@ internal sealed class VpnTemplateService(
             ? new VpnTemplateResponse(template.Version, template.Text, template.Author, Timestamp.Of(template.SetUnixMs))
             : throw OperatorException.NotFound(VpnOperations.NoDocument);
 
+    /// <summary>The inbounds of the stable template.</summary>
+    /// <exception cref="OperatorException">A file that it names cannot be read here.</exception>
+    public IReadOnlyList<InboundStatus> ListInbounds() =>
+        requests.Fleet is { Vpn.Version: > 0 } fleet
+            ? Report(configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config"), fleet)).StatusIn(fleet)
+            : [];
+
     /// <summary>Sets the template that was stable before the current one.</summary>
     /// <exception cref="OperatorException">There is none, a later one is pending, or the fleet refused it.</exception>
     public async Task<VpnTemplateUpdateResponse> RollBackAsync(bool? force, string author, CancellationToken cancellationToken)
@@ -175,7 +182,7 @@ internal sealed class VpnTemplateService(
         JsonObject root = configurator.Fill(document, fleet);
 
         // The report refuses what the engine would accept only as long as there are no users, and explains it better.
-        IReadOnlyList<VpnInbound> inbounds = Report(root);
+        IReadOnlyList<VpnInbound> inbounds = Report(root).Describe();
         (string engine, IReadOnlyList<string> warnings) = await configurator.TestWithWarningsAsync(config, cancellationToken);
         string?[] cautions =
         [
@@ -192,7 +199,7 @@ internal sealed class VpnTemplateService(
         var result = new VpnTemplateUpdateResponse(Version: 0, Changed: false, TestedBy: null, Warning: null, RollingOut: false, [], []);
         try
         {
-            return result with { Inbounds = Report(configurator.Fill(document, requests.Fleet)) };
+            return result with { Inbounds = Report(configurator.Fill(document, requests.Fleet)).Describe() };
         }
         catch (OperatorException error)
         {
@@ -200,14 +207,14 @@ internal sealed class VpnTemplateService(
         }
     }
 
-    private IReadOnlyList<VpnInbound> Report(JsonObject root) =>
-        new InboundReport(
+    private InboundReport Report(JsonObject root) =>
+        new(
             root,
             configurator.AddressIn(requests.Fleet),
             requests.Fleet.MainName(self.Domain),
             configurator.EngineNamed(requests.Fleet.Engine.Latest),
             settings
-        ).Describe();
+        );
 
     // An engine learns the probe page's path only when it starts, so the path must precede the first config in the log.
     private async Task WaitForProbePageAsync(CancellationToken cancellationToken)

@@ -1,0 +1,20 @@
+import { load } from "../api/resources.js";
+import type { InboundStatus } from "../api/schema.js";
+import { may } from "../api/session.js";
+import { t } from "../texts/translate.js";
+import { type Child, make } from "../ui/dom.js";
+import { withIcon } from "../ui/icons.js";
+import { card, isolated, loaded, note, paragraph, rows } from "../ui/widgets.js";
+
+export const inboundsCard = (): Child => may("admin") && card("inbounds", t("Inbounds"), null,
+  loaded(load("GET /vpn/inbounds", {}), ({ inbounds }) => rows(inbounds.map(inbound => [describe(inbound)]), t("None yet."))));
+
+const describe = ({ name, protocol, transport, security, port, apps, workingServers, failingServers }: InboundStatus): Child => [
+  make("h3", {}, isolated(name)),
+  paragraph([isolated([...new Set([protocol, transport, security])].filter(Boolean).join(" · ").toUpperCase()), " · ",
+    t("port {port}", { port })]),
+  note(t("Apps: {apps}", { apps: apps.join(", ") || t("none") })),
+  workingServers.length > 0 && withIcon("check", "well", t("Works on {count:# server|# servers}", { count: workingServers.length })),
+  failingServers.length > 0 && withIcon("cross", "needs-you", t("Fails on {servers}", { servers: failingServers.join(", ") })),
+  workingServers.length + failingServers.length === 0 && withIcon("question", "quiet", t("Not tested yet")),
+];
