@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Fleet.Access;
 /// <param name="Number">Its place among all changes ever, from 1.</param>
 /// <param name="TimeUnixMs">When, in milliseconds since 1970-01-01 UTC.</param>
 /// <param name="Author">Who.</param>
-/// <param name="Action">What, as the API words it: "servers/n2/drain".</param>
+/// <param name="Action">The operation and its fields: "drainServer (name=n2)". Earlier versions also recorded v1 routes.</param>
 /// <param name="RequestId">Id of the command.</param>
 /// <param name="IsSecurityEvent">Whether it is kept apart from ordinary changes.</param>
 internal sealed record AuditEntry(ulong Number, long TimeUnixMs, string Author, string Action, ByteString RequestId, bool IsSecurityEvent)

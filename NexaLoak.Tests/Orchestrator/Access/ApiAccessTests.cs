@@ -53,7 +53,8 @@ public sealed class ApiAccessTests
         Assert.That((await AskAsync(files, HttpMethod.Post, "servers/n1/drain", operating)).Status, Is.EqualTo(HttpStatusCode.OK));
         (_, string changes) = await AskAsync(files, HttpMethod.Get, "audit", all);
         Assert.That(JsonElement.Parse(changes).EnumerateArray().Last().GetProperty("author").GetString(), Is.EqualTo("operating"));
-        Assert.That(JsonElement.Parse(changes).EnumerateArray().Last().GetProperty("action").GetString(), Is.EqualTo("servers/n1/drain"));
+        Assert.That(JsonElement.Parse(changes).EnumerateArray().Last().GetProperty("action").GetString(),
+            Is.EqualTo("drainServer (name=n1)"));
         Assert.That(changes, Does.Not.Contain(reader).And.Not.Contain(all));
 
         // A link lets somebody in once.

@@ -40,7 +40,8 @@ public sealed class ChatNodeTests
             () => node.Output.Any(line => line.Contains("Ignored a message from stranger on telegram", StringComparison.Ordinal)),
             "the log names the stranger");
         ProgramResult audit = await ProgramRun.RunAsync("audit", "--config", files.Config);
-        Assert.That(audit.Output.Where(line => line.Contains("operator (telegram)", StringComparison.Ordinal)).ToArray(), Has.Length.EqualTo(1).And.All.EndsWith("servers/n1/drain"));
+        Assert.That(audit.Output.Where(line => line.Contains("operator (telegram)", StringComparison.Ordinal)).ToArray(),
+            Has.Length.EqualTo(1).And.All.EndsWith("drainServer (name=n1)"));
 
         ProgramResult test = await ProgramRun.RunAsync("alerts", "test", "--config", files.Config);
         test.Require();

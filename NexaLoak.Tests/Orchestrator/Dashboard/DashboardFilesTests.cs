@@ -2,6 +2,7 @@ using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Dashboard;
+using NexaLoak.Tests.Orchestrator.Api;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
 
@@ -63,6 +64,22 @@ public sealed partial class DashboardFilesTests
 
         await TestContext.Progress.WriteLineAsync($"{paths.Length} files, {proxy.Bytes} bytes with their headers");
         Assert.That(proxy.Bytes, Is.InRange(10_000, 200_000));
+    }
+
+    [Test]
+    [Slow]
+    [Platform("Linux")]
+    public async Task The_audit_log_has_a_name_for_every_audited_operation()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        IEnumerable<string> audited = fleet.Operations.Where(one => one.IsWrite || one.IsSecurityEvent).Select(one => one.Id);
+
+        IEnumerable<string> named =
+            from line in await File.ReadAllLinesAsync(Path.Combine(Sources, "settings/operationNames.ts"))
+            where line.EndsWith("],", StringComparison.Ordinal)
+            select line.Split(':')[0].Trim();
+
+        Assert.That(named, Is.EquivalentTo(audited.Append("useLoginLink")));
     }
 
     [GeneratedRegex($@"(?<text>{Literal}): \[(?:\s*(?<text>{Literal}),?){{3}}\s*\]")]

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Primitives;
-using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 
@@ -39,22 +38,5 @@ internal static class V1Input
 
         await IgnoredInput.CheckAsync(route, request, input);
         return RequestBinder.Bind(input, route.InputType);
-    }
-
-    /// <summary>The request as the audit log shows it: its path and query. Bodies and searches may hold secrets.</summary>
-    public static string ActionOf(HttpRequest request)
-    {
-        string path = (request.Path.StartsWithSegments(CommandRoutes.Prefix, out PathString rest) ? rest : request.Path).Value!.Trim('/');
-        string query = string.Join(
-            ", ",
-            request
-                .Query.Where(part =>
-                    part.Key != "author"
-                    && !part.Key.Equals("search", StringComparison.OrdinalIgnoreCase)
-                    && part.Value.ToString().Length > 0
-                )
-                .Select(part => $"{part.Key}={part.Value}")
-        );
-        return $"{(HttpMethods.IsDelete(request.Method) ? "delete " : "")}{path}{(query.Length > 0 ? $" ({query})" : "")}";
     }
 }

@@ -84,7 +84,7 @@ internal abstract class V1Route(ApiOperation operation, string route) : IRouteDe
         try
         {
             input = await V1Input.ReadAsync(this, http.Request);
-            var context = new RequestContext(http, V1Input.ActionOf(http.Request));
+            var context = new RequestContext(http);
             object response = await operation.RunAsync(Query is null ? input : Query.ToRequest(input), context);
             result = response as IResult ?? Render(response, context);
         }

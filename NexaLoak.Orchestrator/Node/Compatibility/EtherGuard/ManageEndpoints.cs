@@ -29,18 +29,20 @@ internal static class ManageEndpoints
     {
         RouteGroupBuilder group = routes.MapGroup(Prefix).RequireKnownHost().ExcludeFromDescription()
             .WithMetadata(new RequestSizeLimitAttribute(LargestForm));
-        Map(group, "/super/state", ManageSettings.ShowState, (_, services) => Task.FromResult(new SuperState(services.GetRequiredService<FleetState>().View.Fleet).ToJson().ToJsonString()), "application/json");
-        Map(group, "/super/update", ManageSettings.UpdateSuper, UpdateSuperAsync);
-        Map(group, "/peer/add", ManageSettings.AddPeer, AddAsync);
-        Map(group, "/peer/update", ManageSettings.UpdatePeer, UpdatePeerAsync);
+        Map(group, "/super/state", MeshOperations.Get, ManageSettings.ShowState, (_, services) =>
+            Task.FromResult(new SuperState(services.GetRequiredService<FleetState>().View.Fleet).ToJson().ToJsonString()), "application/json");
+        Map(group, "/super/update", MeshOperations.UpdateSettings, ManageSettings.UpdateSuper, UpdateSuperAsync);
+        Map(group, "/peer/add", GuestOperations.Create, ManageSettings.AddPeer, AddAsync);
+        Map(group, "/peer/update", MeshOperations.SetCost, ManageSettings.UpdatePeer, UpdatePeerAsync);
 
         // Whoever shows a guest's private key may take that guest away, without a password.
-        Map(group, "/peer/del", null, DeleteAsync);
+        Map(group, "/peer/del", GuestOperations.Delete, null, DeleteAsync);
 
         routes.MapOperations(EtherGuardOperations.SetConfig, EtherGuardOperations.SetRoutes);
     }
 
-    private static void Map(RouteGroupBuilder group, string path, string? part, Func<ManageRequest, IServiceProvider, Task<string>> handle, string form = "text/plain") =>
+    private static void Map(RouteGroupBuilder group, string path, ApiOperation auditedAs, string? part,
+        Func<ManageRequest, IServiceProvider, Task<string>> handle, string form = "text/plain") =>
         group.MapMethods(path, Methods, async (HttpContext context) =>
         {
             (string answer, int status) = ("", StatusCodes.Status200OK);
@@ -54,7 +56,7 @@ internal static class ManageEndpoints
 
                 // What the fleet notes down names no parameters: some are secret.
                 string subject = request.Has("NodeID") ? $" (NodeID={FleetRules.ToText(request.Find("NodeID"))})" : "";
-                var audited = new RequestContext(context, path.Trim('/') + subject) { Caller = new Principal("manage API", Scopes.Operate) };
+                var audited = new RequestContext(context, auditedAs.Id + subject) { Caller = new Principal("manage API", Scopes.Operate) };
                 answer = await audited.RunAsync(() => handle(request, context.RequestServices));
             }
             catch (ManageRefusalException refusal)

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Mvc;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Compatibility.Marzban;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Countries;
@@ -67,7 +66,7 @@ internal static class ExitControllerEndpoints
         where TRequest : class
         where TResponse : class =>
         http.RequestServices.GetRequiredService<RequestPipeline>()
-            .RunAsync(operation, request, new RequestContext(http, V1Input.ActionOf(http.Request)));
+            .RunAsync(operation, request, new RequestContext(http));
 
     private static async Task<string> ReadStrategyAsync(HttpRequest request, CancellationToken cancellationToken)
     {

@@ -1,8 +1,6 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
@@ -80,7 +78,7 @@ internal static class MarzbanEndpoints
         async Task ServeAsync(HttpContext http)
         {
             http.Response.Headers.CacheControl = "no-store";
-            if (await ApiV2.TryAsync(http, _ => serve(new RequestContext(http, V1Input.ActionOf(http.Request)))) is { } problem)
+            if (await ApiV2.TryAsync(http, _ => serve(new RequestContext(http))) is { } problem)
             {
                 await problem.ExecuteAsync(http);
             }
@@ -114,7 +112,7 @@ internal static class MarzbanEndpoints
     private static async Task CreateAsync(RequestContext context)
     {
         JsonObject body = await V2Input.ReadBodyAsync(context.Http.Request);
-        await SaveAsync(UserOperations.Create, MarzbanRequests.ToCreate(body, Inbounds(context), context.NowUnixMs), context.Http);
+        await ChangeAsync(UserOperations.Create, MarzbanRequests.ToCreate(body, Inbounds(context), context.NowUnixMs), context);
     }
 
     private static async Task UpdateAsync(RequestContext context)
@@ -123,14 +121,7 @@ internal static class MarzbanEndpoints
         FleetUser user = UserLookup.Get(context.Fleet.Users, NameIn(context));
         UserRequest request = MarzbanRequests.ToUpdate(body, user, Inbounds(context), context.NowUnixMs);
         context.Get<LostReadGuard>().Check(request, user, context.Fleet);
-        await SaveAsync(UserOperations.Update, request, context.Http);
-    }
-
-    private static Task SaveAsync(ApiOperation<UserRequest, UserResponse> operation, UserRequest request, HttpContext http)
-    {
-        JsonObject fields = JsonSerializer.SerializeToNode(request, operation.RequestType)!.AsObject();
-        fields.Where(field => field.Value is null && !request.Clears(field.Key)).ToList().ForEach(field => fields.Remove(field.Key));
-        return ChangeAsync(operation, request, new RequestContext(http, ApiV2.ActionOf(operation, fields)));
+        await ChangeAsync(UserOperations.Update, request, context);
     }
 
     private static async Task ChangeAsync<T>(ApiOperation<T, UserResponse> operation, T request, RequestContext context)

@@ -181,7 +181,8 @@ public sealed class ManageApiTests
             await node.RunAsync(line);
         }
 
-        Assert.That(node.Fleet.Access.Audit.Select(entry => entry.Action), Is.EqualTo(new[] { "peer/add (NodeID=100)", "peer/del", "peer/update (NodeID=1)", "super/update" }));
+        Assert.That(node.Fleet.Access.Audit.Select(entry => entry.Action),
+            Is.EqualTo(new[] { "createExternalPeer (NodeID=100)", "deleteExternalPeer", "setMeshCost (NodeID=1)", "updateMeshSettings" }));
         Assert.That(node.Log.Entries.Select(entry => Command.Parser.ParseFrom(entry.Command).ToString()), Has.None.Contains("passwd_").And.None.Contains("iquaLyD"));
         Assert.That(node.Logged, Does.Not.Contain("passwd_").And.Not.Contain("iquaLyD"));
     }

@@ -92,7 +92,7 @@ internal static partial class ApiV2
     {
         JsonObject input = await V2Input.ReadAsync(operation, http.Request);
         object request = RequestBinder.Bind(input, operation.RequestType);
-        var context = new RequestContext(http, ActionOf(operation, input)) { IsCompatibility = false };
+        var context = new RequestContext(http, AuditText.OfInput(operation, input)) { IsCompatibility = false };
         object response = await operation.RunAsync(request, context);
         if (response is IResult stream)
         {
@@ -105,22 +105,6 @@ internal static partial class ApiV2
         (http.Response.ContentType, http.Response.ContentLength) = ("application/json", body.Length);
         http.Response.Headers.CacheControl = "no-store";
         await http.Response.Body.WriteAsync(body, http.RequestAborted);
-    }
-
-    /// <summary>The text for the audit log, without sensitive fields.</summary>
-    public static string ActionOf(ApiOperation operation, JsonObject input)
-    {
-        string[] fields =
-        [
-            .. from field in operation.RequestType.Fields()
-            where input.ContainsKey(field.Name) && field.Attribute<SensitiveAttribute>() is null
-            let value = input[field.Name]
-            let text = value is JsonValue ? value.ToString()
-            : value is JsonArray list && list.All(item => item is JsonValue) ? $"[{string.Join(", ", list)}]"
-            : value?.ToJsonString() ?? "null"
-            select $"{field.Name}={RequestBinder.Quote(text)}",
-        ];
-        return fields.Length == 0 ? operation.Id : $"{operation.Id} ({string.Join(", ", fields)})";
     }
 
     [LoggerMessage(LogLevel.Error, "Request to {Route} failed.")]

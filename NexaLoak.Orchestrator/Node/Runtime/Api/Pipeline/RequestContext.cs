@@ -13,8 +13,8 @@ namespace NexaLoak.Orchestrator.Api.Pipeline;
 /// applied to a private copy of the state.
 /// </summary>
 /// <param name="http">The request.</param>
-/// <param name="action">What the audit log shows. It must not contain secrets.</param>
-internal sealed class RequestContext(HttpContext http, string action)
+/// <param name="action">The initial <see cref="Action"/>.</param>
+internal sealed class RequestContext(HttpContext http, string? action = null)
 {
     private const int CommandIdBytes = 16;
     private static readonly AsyncLocal<RequestContext?> _current = new();
@@ -26,6 +26,9 @@ internal sealed class RequestContext(HttpContext http, string action)
 
     /// <summary>The HTTP request.</summary>
     public HttpContext Http => http;
+
+    /// <summary>What the audit log shows, without secrets. By default the pipeline sets the <see cref="AuditText"/>.</summary>
+    public string? Action { get; set; } = action;
 
     /// <summary>The authenticated caller.</summary>
     public Principal Caller { get; init; } = http.Features.Get<Principal>() ?? Principal.Anonymous;
@@ -104,7 +107,7 @@ internal sealed class RequestContext(HttpContext http, string action)
     /// <summary>Marks a command as part of this request.</summary>
     public void Stamp(Command command)
     {
-        (command.Author, command.Action, command.IsSecurityEvent) = (Caller.Name, action, IsSecurityEvent);
+        (command.Author, command.Action, command.IsSecurityEvent) = (Caller.Name, Action ?? "", IsSecurityEvent);
         command.IdempotencyKey = HasChanged ? null : Key;
         if (CommandIdSeed is not null)
         {

@@ -37,6 +37,7 @@ internal sealed partial class RequestPipeline(
         where TRequest : class
         where TResponse : class
     {
+        context.Action ??= AuditText.OfRequest(operation, request);
         context.IsSecurityEvent = operation.IsSecurityEvent;
         bool isLocal =
             node.IsExit || (operation.NeedsNoLeader && !HasLeader(context.Get<IRaft>().Status)) || operation.Scope == Scopes.None;
