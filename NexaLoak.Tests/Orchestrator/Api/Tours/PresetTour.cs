@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Tests.Orchestrator.Secrets;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
 using NUnit.Framework;
@@ -57,6 +58,12 @@ internal sealed class PresetTour : ITour
         // The tls preset in between must not cost the short ID and the path.
         yield return new(VpnOperations.RollBack) { Contains = "\"version\":3,\"changed\":true" };
         yield return new(PresetOperations.Get, Reality) { Contains = preset.Reply.Body };
+
+        yield return new(VpnOperations.UploadFile) { Upload = "abc"u8.ToArray(), Contains = "ba7816bf" };
+        yield return new(LinkTest.Operation, """{ "links": ["http://127.0.0.1:9/sub", "text"] }""")
+        {
+            Contains = "[\"fails\",\"untested\"]",
+        };
 
         var audit = new TourStep(AccessOperations.ListAuditEntries) { Contains = "importRealityKey" };
         yield return audit;
