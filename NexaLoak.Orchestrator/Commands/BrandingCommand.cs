@@ -1,5 +1,7 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -32,25 +34,17 @@ internal static class BrandingCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak admin branding --title 'Example VPN' --support https://example.com/help");
-        command.SetAction(
-            (arguments, cancellation) =>
-            {
-                string[] changes =
-                [
-                    .. Parameter("title", arguments.GetValue(Title)),
-                    .. Parameter("supportUrl", arguments.GetValue(Support)),
-                    .. Parameter("app", arguments.GetValue(App)),
-                ];
-                return LocalNode.AskAsync(arguments, node =>
-                    changes.Length == 0
-                        ? node.GetAsync("branding", cancellation)
-                        : node.PostAsync($"branding?{string.Join('&', changes)}", "", cancellation)
-                );
-            }
-        );
-        return command;
+        command.WithExamples("nexaloak admin branding").SetAction(RunAsync);
+        Command set = Verbs.Create("set", "Change the settings that you name.", Title, Support, App);
+        set.WithExamples("nexaloak admin branding set --title 'Example VPN' --support https://example.com/help").SetAction(RunAsync);
+        return command.With(set).WithDefaultVerb("nexaloak admin branding show", "Show them.");
     }
 
-    private static string[] Parameter(string name, string? value) => value is null ? [] : [$"{name}={Uri.EscapeDataString(value)}"];
+    private static Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var request = new UpdateBrandingRequest(arguments.GetValue(Title), arguments.GetValue(Support), arguments.GetValue(App));
+        return request is (null, null, null)
+            ? OperationCalls.PrintAsync(BrandingOperations.Get, new EmptyRequest(), arguments, cancellationToken)
+            : OperationCalls.PrintAsync(BrandingOperations.Update, request, arguments, cancellationToken);
+    }
 }

@@ -111,7 +111,7 @@ internal static class SnapshotCommand
             LocalNode.Json,
         };
         schedule.WithExamples("nexaloak backup schedule --public-key PUBLIC_KEY --every-hours 6");
-        schedule.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("snapshot/schedule", Describe(arguments), cancellation)));
+        schedule.Calls(() => BackupOperations.SetSchedule, arguments => new ContentRequest(Describe(arguments)));
         var save = new Command("save", "Save a backup of the current state. It overwrites an existing file only if that is a backup.")
         {
             Backup,
