@@ -137,7 +137,7 @@ public sealed class InitTests
 
         Assert.That(result.ExitCode, Is.EqualTo(2));
         Assert.That(result.Errors, Has.Count.EqualTo(1));
-        Assert.That(result.Errors[0], Does.StartWith("nexaloak: ").And.Contain(cause).And.EndWith("See 'nexaloak node init --help'."));
+        Assert.That(result.Errors[0], Does.StartWith("nexaloak: ").And.Contain(cause).And.EndWith("See 'nexaloak init --help'."));
         Assert.That(Directory.Exists(Out), Is.False);
     }
 

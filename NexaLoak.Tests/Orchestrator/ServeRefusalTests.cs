@@ -13,7 +13,7 @@ public sealed class ServeRefusalTests
 {
     [Test]
     public async Task An_unknown_option()
-        => AssertRefused(await ProgramRun.RunAsync("serve", "--verbose"), 2, "'--verbose'", "See 'nexaloak node serve --help'.");
+        => AssertRefused(await ProgramRun.RunAsync("node", "serve", "--verbose"), 2, "'--verbose'", "See 'nexaloak node serve --help'.");
 
     [Test]
     public async Task A_missing_configuration()

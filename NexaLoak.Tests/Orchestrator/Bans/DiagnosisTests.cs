@@ -66,7 +66,7 @@ public sealed class DiagnosisTests
 
     [TestCase("DDDD", nameof(ReachClass.Dark), "an internet shutdown")]
     [TestCase("...D", nameof(ReachClass.Dark), "an internet shutdown")]
-    [TestCase(".DDD", nameof(ReachClass.Unknown), "ban confirm")]
+    [TestCase(".DDD", nameof(ReachClass.Unknown), "bans confirm")]
     [TestCase("NNNN", nameof(ReachClass.Ok), "a blocked name (SNI). Switch to another domain name with 'nexaloak dns use NAME'")]
     [TestCase("PPPP", nameof(ReachClass.Dark), "a blocked port")]
     public void What_no_new_address_repairs_bans_nothing_and_is_named(string round, string control, string alert)
@@ -148,7 +148,7 @@ public sealed class DiagnosisTests
 
         Rounds("DDDD", ReachClass.Dark);
 
-        Assert.That(Alerts, Does.Contain("The cause is unknown").And.Contain("ban confirm"));
+        Assert.That(Alerts, Does.Contain("The cause is unknown").And.Contain("bans confirm"));
     }
 
     [Test]
@@ -182,7 +182,7 @@ public sealed class DiagnosisTests
         _fleet = _fleet with { Machines = FleetMachines.None };
         Rounds("DDDD");
         Assert.That(Standing, Is.Empty);
-        Assert.That(Alerts, Does.Contain("ban confirm").And.Contain("The cause is a blocked address").And.Contain("join-token"));
+        Assert.That(Alerts, Does.Contain("bans confirm").And.Contain("The cause is a blocked address").And.Contain("join-token"));
     }
 
     [Test]

@@ -76,7 +76,7 @@ public sealed class AdminNameTests
     public void There_is_one_until_it_is_retired([Values] bool leavesRecords)
     {
         Assert.That(Send(SetAdmin(Admin)) + Send(SetAdmin(Admin)), Is.Empty);
-        Assert.That(Send(SetAdmin("other.example.com")), Does.Contain($"dns retire {Admin}"));
+        Assert.That(Send(SetAdmin("other.example.com")), Does.Contain($"dns remove {Admin}"));
 
         var retire = new RetireName { Name = Admin, LeaveRecords = leavesRecords };
         Assert.That(Send(new Command { RetireName = retire }), Is.Empty);

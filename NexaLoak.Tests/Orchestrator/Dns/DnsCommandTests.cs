@@ -75,7 +75,7 @@ public sealed class DnsCommandTests
         Assert.That(await node.TerminateAsync(), Is.Zero);
     }
 
-    [TestCase("'retire'. See 'nexaloak dns remove --help'.", 2, "retire")]
+    [TestCase("'remove'. See 'nexaloak dns remove --help'.", 2, "remove")]
     [TestCase("'--force' is not a command or option of nexaloak dns adopt. See 'nexaloak dns adopt --help'.", 2, "adopt", "--force")]
     [TestCase("no node runs on this data directory. Start it with 'systemctl start nexaloak' "
         + "or, without the package, 'nexaloak node serve --config FILE'.", 1, "adopt")]

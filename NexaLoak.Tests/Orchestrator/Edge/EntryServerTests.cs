@@ -246,7 +246,7 @@ internal sealed class EntryServerTests
         admit.Admissions.Add(new Admission("certificate", "revocation").ToRecord("n4"));
 
         Assert.That(_log.Send(SetEntry("n1", isEntry: true)).Reason, Does.Contain("is a voter"));
-        Assert.That(_log.Send(SetEntry("n2", isEntry: true)).Reason, Does.Contain("relay stop n2"));
+        Assert.That(_log.Send(SetEntry("n2", isEntry: true)).Reason, Does.Contain("relays disable n2"));
         Assert.That(_log.Send(new Command { AdmitNodes = admit }).Reason, Does.Contain("entry server"));
         Assert.That(_log.Send(new Command { OfferRelaying = new OfferRelaying { Name = "n4" } }).Reason, Does.Contain("entry server"));
         Assert.That(_log.Send(new Command { SeekRelays = new SeekRelays() }, 4).Reason, Does.Contain("entry server"));

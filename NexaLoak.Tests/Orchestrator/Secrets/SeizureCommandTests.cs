@@ -24,7 +24,7 @@ internal sealed class SeizureCommandTests
         await Eventually.Holds(() => fleet.State.Secrets.Secrets.ContainsKey("cloudflare"), "the token from the files is a secret");
         await SendAsync("PUT", "secrets/cloudflare", $$"""{ "value": "{{fleet.Cloudflare.Token}}" }""");
         string status = (await api.SendAsync("GET", "api/v1/status")).Body;
-        Assert.That(status, Does.Contain("n3 had access to cloudflare").And.Contain("users bulk renew --exposed"));
+        Assert.That(status, Does.Contain("n3 had access to cloudflare").And.Contain("bulk rotate-links --exposed"));
 
         FleetUser anna = fleet.State.Users.Users["anna"];
         string preview = await RunAsync("users", "bulk", "renew", "--exposed", "--days", "1w", "--dry-run");

@@ -99,7 +99,7 @@ internal sealed class SubscriptionTests : VpnNodeTests
         using HttpClient http = Client();
         ProgramResult added = await RunAsync("users", "add", "anna");
         ProgramResult rotated = await RunAsync("users", "renew", "anna");
-        Assert.That(rotated.Errors, Has.One.Contains("--days 0"));
+        Assert.That(rotated.Errors, Has.One.Contains("--grace-days 0"));
 
         ProgramResult revoked = await RunAsync(remedy[1], remedy[2], remedy[3..]);
 

@@ -91,7 +91,7 @@ public sealed class UserAdministrationTests
 
         ProgramResult renewal = await ProgramRun.RunAsync("users", "renew", "typo", "--days", "-3", "--config", _fleet.Files.Config);
 
-        Assert.That(renewal.Errors, Has.One.Contains("(--days) must be 0 to 365"));
+        Assert.That(renewal.Errors, Has.One.Contains("grace period must be 0 to 365"));
         Assert.That((string?)(await SendAsync("GET", "users/typo"))["uuid"], Is.Not.Null.And.EqualTo(id));
     }
 

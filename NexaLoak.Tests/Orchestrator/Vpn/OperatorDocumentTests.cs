@@ -67,14 +67,14 @@ public sealed class OperatorDocumentTests
     public void What_can_not_be_used_is_said_in_one_line(string text, string part) =>
         Assert.That(Refusal(text), Does.Contain(part).And.Not.Contain("\n"));
 
-    [TestCase("""{ "privateKey": "WAR1hjz" }""", "Write \"${file:NAME}\" here.")]
-    [TestCase("""{ "PrivateKey": "x${file:reality.key}" }""", "Write \"${file:NAME}\" here.")]
-    [TestCase("""{ "secretKey": "WAR1hjz" }""", "Write \"${file:NAME}\" here.")]
-    [TestCase("""{ "decryption": "mlkem768x25519plus.native.600s.abc" }""", "Write \"${file:NAME}\" here.")]
-    [TestCase("""{ "certificates": [{ "key": ["MIIE"] }] }""", "Write \"${file:NAME}\" here.")]
-    [TestCase("""{ "certificates": [{ "key": ["-----BEGIN RSA PRIVATE KEY-----"] }] }""", "Write \"keyFile\": \"${folder}/NAME\".")]
-    [TestCase("{} /* -----BEGIN PRIVATE KEY----- */", "Write \"keyFile\"")]
-    public void Private_keys_stay_on_the_servers(string settings, string remedy) =>
+    [TestCase("""{ "privateKey": "WAR1hjz" }""", "so that it can be sealed")]
+    [TestCase("""{ "PrivateKey": "x${file:reality.key}" }""", "so that it can be sealed")]
+    [TestCase("""{ "secretKey": "WAR1hjz" }""", "so that it can be sealed")]
+    [TestCase("""{ "decryption": "mlkem768x25519plus.native.600s.abc" }""", "so that it can be sealed")]
+    [TestCase("""{ "certificates": [{ "key": ["MIIE"] }] }""", "so that it can be sealed")]
+    [TestCase("""{ "certificates": [{ "key": ["-----BEGIN RSA PRIVATE KEY-----"] }] }""", "so that it can be sealed")]
+    [TestCase("{} /* -----BEGIN PRIVATE KEY----- */", "none in a comment")]
+    public void A_stored_config_has_no_unsealed_private_key(string settings, string remedy) =>
         Assert.That(Refusal($$"""{ "inbounds": [{ "settings": {{settings}} }] }"""), Does.Contain(remedy));
 
     [TestCase("""{ "privateKey": "${file:reality.key}", "publicKey": "WAR1hjz", "decryption": "none" }""")]

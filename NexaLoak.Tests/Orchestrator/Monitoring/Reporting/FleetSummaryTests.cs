@@ -152,7 +152,7 @@ internal sealed class FleetSummaryTests
 
         Verdict verdict = FleetSummary.Of(down, View with { Vpn = Serving with { State = VpnServiceState.Unconfigured } }).Verdict;
 
-        Assert.That(verdict.You, Does.Contain("certificate get --agree").And.Contain("vpn example").And.Not.Contain("again"));
+        Assert.That(verdict.You, Does.Contain("certificate enable --agree").And.Contain("vpn example").And.Not.Contain("again"));
     }
 
     [Test]
