@@ -1,5 +1,7 @@
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -27,7 +29,7 @@ public sealed class OldLinkTests
 
         UserImportResponse result = fleet.Import(await File.ReadAllBytesAsync(snapshot.Archive), new() { Rename = true });
 
-        Assert.That(result.Warnings, Has.One.Contains("old links of 2 of 2 active users will not work"));
+        Assert.That(result.Warnings, Has.One.Contains("old links of 2 of 2 active users will not work").And.One.Contains("host name"));
         FleetData state = fleet.Inner.Fleet with { Vpn = VpnDocument.None with { Version = 1 } };
         AccessSetup right = conversion.ToAccess(SamplePanel.Domain) with { Users = state.Users, Imported = new ImportedLinks(state) };
         Assert.That(Broken(right), Is.Zero);
@@ -58,6 +60,16 @@ public sealed class OldLinkTests
                 },
                 force: true
             );
+    }
+
+    [TestCase("panel.example.com", 1)]
+    [TestCase("vpn.example.com", 0)]
+    [TestCase("${domain}", 0)]
+    public void A_copied_inbound_whose_name_the_certificate_lacks_is_reported(string name, int warnings)
+    {
+        JsonObject root = OperatorDocument.Parse(ExampleDocument.Text, "test").ToJson();
+        root["inbounds"]![0]!["streamSettings"]!["tlsSettings"]!["serverName"] = name;
+        Assert.That(DraftReader.WarnOfOtherNames(root, SelfSigned.Pem("vpn.example.com", "vpn.example.com")), Has.Exactly(warnings).Items);
     }
 
     [Test]

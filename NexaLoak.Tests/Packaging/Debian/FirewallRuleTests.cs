@@ -79,7 +79,7 @@ public sealed class FirewallRuleTests
                 deny 2053/tcp comment 'mine'
                 allow 8443/tcp comment 'nexaloak vpn'
                 allow 1000:2000/udp comment 'nexaloak vpn'
-                route allow in on wire out on wire to 203.0.113.7 port 443 comment 'nexaloak servers relays'
+                route allow in on wire out on wire to 203.0.113.7 port 443 comment 'nexaloak relay'
 
                 allow 443/tcp
                 deny 2053/tcp comment 'mine'

@@ -32,9 +32,9 @@ internal sealed class OldLinkTally(AccessSetup setup, long nowUnixMs)
             yield return $"{losses} Add the panel's inbounds with 'nexaloak vpn set', or send these users their new links.";
         }
 
-        if (_assumesHost && _loseAll < _users)
+        if (_assumesHost)
         {
-            yield return "The file lacks the host name of the old links. They work only if it leads to the fleet: see 'nexaloak dns add'. "
+            yield return "The host name in the old links is not checked, and must lead to the fleet: see 'nexaloak dns add'. "
                 + "Old subscription URLs also need an inbound on the panel's port.";
         }
 

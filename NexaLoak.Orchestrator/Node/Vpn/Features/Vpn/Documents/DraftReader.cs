@@ -1,8 +1,10 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -14,7 +16,12 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 /// <summary>Seals the private values of a new VPN config, and finds the geo files and the users that its rules name.</summary>
-internal sealed class DraftReader(VpnConfigurator configurator, GeoFileFinder geoFiles, IFleetSecrets? secrets = null)
+internal sealed class DraftReader(
+    VpnConfigurator configurator,
+    GeoFileFinder geoFiles,
+    IFleetSecrets? secrets = null,
+    IDomainCertificate? certificate = null
+)
 {
     private const int MaxValueBytes = 60 << 10;
 
@@ -50,9 +57,25 @@ internal sealed class DraftReader(VpnConfigurator configurator, GeoFileFinder ge
             new VpnDocument { Text = text.Text, Inputs = inputs },
             (document with { Inputs = inputs }).With(values),
             values,
-            [.. WarnOfLocalFiles(root), .. UnknownTags.Warnings(root), .. UserRules.Warnings(root, fleet.Users)]
+            [
+                .. WarnOfLocalFiles(root),
+                .. WarnOfOtherNames(root, certificate?.Pem ?? ""),
+                .. UnknownTags.Warnings(root),
+                .. UserRules.Warnings(root, fleet.Users),
+            ]
         );
     }
+
+    /// <summary>A warning for each inbound whose links would name a host that the fleet's certificates do not cover.</summary>
+    public static IEnumerable<string> WarnOfOtherNames(JsonObject root, string certificates) =>
+        from inbound in root.Items("inbounds").OfType<JsonObject>()
+        where certificates.Length > 0 && SecurityReader.SecurityOf(inbound) == "tls"
+        let tls = SecurityReader.SettingsOf(inbound)
+        where tls["certificates"] is JsonArray and [JsonObject only] && only.Text("keyFile") == "${tls}"
+        let name = tls.Text("serverName")
+        where Uri.CheckHostName(name) is UriHostNameType.Dns && !DomainCertificates.Covers(certificates, name)
+        select $"apps will refuse the inbound {inbound["tag"]}, because the fleet has no certificate for its serverName. "
+            + $"Run 'nexaloak dns add {name}', or remove that setting.";
 
     private static string[] WarnOfLocalFiles(JsonObject root) =>
         LocalResources.RequiredFiles(root).ToArray() is [_, ..] files
