@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
+using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Orchestrator.Up.Preflight;
 using NexaLoak.Orchestrator.Up.Stages;
 using QRCoder;
@@ -127,9 +128,12 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         if (plan.Panel is { Service: var panel })
         {
             progress.Line(
-                $"{panel.Kind} is stopped, with its web pages and bots, and its files are unchanged. To go back, run on its server:"
+                $"{panel.Kind} is stopped, with its web pages and bots, and its files are unchanged. To go back, remove any "
+                    + "other servers, to which DNS would send its customers, and run on its server:"
             );
             progress.Line($"  nexaloak vpn stop {FleetDirectory.Founder} && sleep 2 && {panel.HowToStart}");
+            progress.Line($"The panel then has the ports, and only 'nexaloak up' with {PanelPlan.Option} --force returns to the fleet.");
+            progress.Line($"A restore also needs any geo files (*.dat) in {plan.Directory.Location}.");
         }
 
         progress.Line(recovery);
