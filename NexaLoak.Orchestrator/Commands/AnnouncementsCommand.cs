@@ -21,7 +21,7 @@ internal static class AnnouncementsCommand
         var number = new Argument<ulong>("N") { Description = "Its number in the list." };
         Command list = Verbs.Create("list", "List the current announcements.");
         list.SetAction(ListAsync);
-        return new Command("announcements", "Send, list or remove messages to dashboards, chats and users' apps.")
+        return new Command("announcements", "Add, list or remove messages to dashboards, chats and users' apps.")
         {
             Verbs
                 .Create("add", "Send an announcement.", text, Hours, OperationCalls.DryRun)

@@ -13,7 +13,7 @@ internal static class RestoreAdvice
     /// <param name="awaitsFinish">Whether the fleet still behaves as the backup's older version did.</param>
     public static IEnumerable<string> Of(OpenedBackup backup, string directory, string[] exits, bool awaitsFinish)
     {
-        yield return "Users are as in the backup: repeat later removals, renewals of leaked links and --off edits. "
+        yield return "Users are as in the backup: repeat later removals, renewals of leaked links and 'users disable'. "
             + "Create new API tokens, because the old ones are invalid.";
         if (awaitsFinish)
         {

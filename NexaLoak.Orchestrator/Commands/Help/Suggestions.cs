@@ -19,7 +19,9 @@ internal static class Suggestions
         (["rotate"], ["rotate-links", "set", "key rotate", "secrets set"]),
         (["revoke"], ["rotate-links", "remove"]),
         (["enable", "on", "unblock", "unban", "resume"], ["enable", "start", "undrain", "clear"]),
-        (["disable", "off", "stop", "block", "suspend", "pause"], ["disable", "stop", "drain"]),
+        (["disable", "off", "stop", "suspend", "pause"], ["disable", "stop", "drain"]),
+        (["block"], ["disable", "set"]),
+        (["reset-traffic", "reset-usage"], ["reset"]),
         (["user", "client", "clients", "subscription"], ["users"]),
         (["link", "links", "qr", "url", "subscription"], ["show", "users show"]),
         (["search", "find", "online"], ["list"]),
@@ -76,7 +78,15 @@ internal static class Suggestions
             .VisibleOptions()
             .Select(option => option.Name)
             .Where(name => name.StartsWith("--", StringComparison.Ordinal));
-        return Closest(word.Split('=')[0].TrimStart('-'), names.Select(name => name[2..])) is { } closest ? $"--{closest}" : null;
+        string typed = word.Split('=')[0].TrimStart('-');
+        string meant = typed switch
+        {
+            "days" or "until" or "expiry" or "duration" => "expires",
+            "traffic" or "limit" or "data" or "data-limit" => "quota",
+            _ => typed,
+        };
+        string[] known = [.. names.Select(name => name[2..])];
+        return Closest(known.Contains(meant) ? meant : typed, known) is { } closest ? $"--{closest}" : null;
     }
 
     private static string? Closest(string typed, IEnumerable<string> names)
