@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Alerts;

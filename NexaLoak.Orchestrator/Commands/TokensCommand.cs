@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;

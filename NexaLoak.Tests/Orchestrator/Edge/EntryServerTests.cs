@@ -18,7 +18,6 @@ using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NexaLoak.Tests.Orchestrator.Membership;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Orchestrator.Vpn;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
 using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;

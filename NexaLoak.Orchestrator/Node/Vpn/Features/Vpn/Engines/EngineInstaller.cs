@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
