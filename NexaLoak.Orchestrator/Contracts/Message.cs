@@ -10,7 +10,9 @@ internal sealed record Message(
     [property: Description("The whole message in English.")] string Text,
     [property: Description("The stable key of its translation. Null for text that has none.")] string? Code = null,
     [property: Description("The values of the translation's {placeholders}.")] IReadOnlyDictionary<string, Message>? Args = null,
-    [property: Description("If set, the message is these, concatenated.")] IReadOnlyList<Message>? Parts = null
+    [property: Description("If set, the message is these, concatenated.")] IReadOnlyList<Message>? Parts = null,
+    [property: Description("The ID of an advised operation. The text is then its command, and the arguments are its known inputs.")]
+        string? Operation = null
 )
 {
     public static implicit operator Message(string text) => new(text);

@@ -8,26 +8,24 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 /// <param name="Advice">What the operator does where the fleet cannot act.</param>
 internal sealed record Remedy(Message Cause, string Name, Message Advice)
 {
-    private const string AddServer =
-        "'nexaloak up HOST --domain DOMAIN' or 'nexaloak servers join-token' adds one, and "
-            + "'nexaloak clouds set FILE' lets the fleet do it.";
-
     private static readonly Dictionary<BlockCause, Remedy> Table = new()
     {
         [BlockCause.Address] = new(Message.Of("cause_address",
             $"a blocked address"), "a new address",
                 Message.Of("advice_address",
                     $"Ask the server's host for a new IP address. If it replaces the old one, reboot the server, and the fleet follows; "
-                    + $"behind NAT, run 'nexaloak servers address set NAME=ADDRESS'. If it is an additional one, run "
-                    + $"'nexaloak servers address spare "
-                    + $"add NAME ADDRESS'. Or use a new server: {AddServer}"))
+                        + $"behind NAT, run {Advised.SetAddress():set}. If it is an additional one, run {Advised.AddSpare():add}. Or use "
+                        + $"a new server: 'nexaloak up HOST --domain DOMAIN' or {Advised.JoinServer():join} adds one, and "
+                        + $"{Advised.ConfigureClouds():configure} lets the fleet do it."))
         {
             Bans = true,
             MovesAddress = true,
             Replaces = true,
         },
         [BlockCause.Range] = new(Message.Of("cause_range",
-            $"a blocked address range"), "another provider", Message.Of("advice_range", $"Use a server at another provider: {AddServer}"))
+            $"a blocked address range"), "another provider", Message.Of("advice_range",
+                $"Use a server at another provider: 'nexaloak up HOST --domain DOMAIN' or {Advised.JoinServer():join} adds one, and "
+                    + $"{Advised.ConfigureClouds():configure} lets the fleet do it."))
         {
             Bans = true,
             Replaces = true,
@@ -36,8 +34,7 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             Message.Of("cause_freeze", $"connections stalled by DPI"),
             "a relay",
             Message.Of("advice_freeze",
-                $"Relay users through a server that they reach with 'nexaloak servers relays enable NAME', "
-                    + $"or use a server at another provider. "
+                $"Relay users through a server that they reach with {Advised.EnableRelay():enable}, or use a server at another provider. "
                     + $"Users who have a Hysteria2 entry can try it meanwhile: apps do not leave a stalled entry by themselves.")
         )
         {
@@ -48,7 +45,7 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             Message.Of("cause_connection_limit", $"a limit on parallel connections"),
             "fewer connections",
             Message.Of("advice_connection_limit",
-                $"Have users update their subscriptions, which now use one connection: 'nexaloak announcements add TEXT'.")
+                $"Have users update their subscriptions, which now use one connection: {Advised.Announce():announce}.")
         )
         {
             Bans = true,
@@ -56,29 +53,28 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
         [BlockCause.Name] = new(
             Message.Of("cause_name", $"a blocked name (SNI)"),
             "a standby name",
-            Message.Of("advice_name", $"Switch to another domain name with 'nexaloak dns use NAME', and send users their new URLs.")
+            Message.Of("advice_name", $"Switch to another domain name with {Advised.UseName():use}, and send users their new URLs.")
         ),
         [BlockCause.Port] = new(
             Message.Of("cause_port", $"a blocked port"),
             "another port",
             Message.Of("advice_port",
-                $"Add an inbound on another port with 'nexaloak vpn set FILE'. Send users who have no working link their new ones: "
+                $"Add an inbound on another port with {Advised.SetConfig():set}. Send users who have no working link their new ones: "
                     + $"their apps cannot update through the blocked port. Observers test only vpn.port, so change that on every server, "
-                    + $"or end this alert with 'nexaloak bans clear NAME'.")
+                    + $"or end this alert with {Advised.ClearBan():clear}.")
         ),
         [BlockCause.Shutdown] = new(
             Message.Of("cause_shutdown", $"an internet shutdown"),
             "waiting",
             Message.Of("advice_shutdown",
-                $"Wait: no new server would help. If other foreign sites open there, set 'controls' with "
-                    + $"'nexaloak bans observers set FILE'.")
+                $"Wait: no new server would help. If other foreign sites open there, set 'controls' with {Advised.SetObservers():set}.")
         ),
         [BlockCause.Unknown] = new(
             Message.Of("cause_unknown", $"unknown"),
             "a manual test",
             Message.Of("advice_unknown",
-                $"No control target is known to work there. If other foreign sites open there, "
-                    + $"run 'nexaloak bans confirm NAME' for each server.")
+                $"No control target is known to work there. If other foreign sites open there, run {Advised.ConfirmBan():confirm} for "
+                    + $"each server.")
         ),
     };
 

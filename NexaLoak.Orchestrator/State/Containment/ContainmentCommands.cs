@@ -13,7 +13,7 @@ internal static class ContainmentCommands
 
     private static readonly Message IsOff = Message.Of(
         "containment_off",
-        $"Leak containment is off. Run 'nexaloak bans containment enable' first."
+        $"Leak containment is off. Run {Advised.EnableContainment():enable} first."
     );
 
     /// <summary>An operator switches the mode, or changes its settings.</summary>

@@ -49,7 +49,7 @@ internal static class ContainmentReview
                 ),
                 Message.Of(
                     "add_private_servers",
-                    $"Add {needed - servers:count} with 'nexaloak servers provision' or 'nexaloak servers join-token'."
+                    $"Add {needed - servers:count} with {Advised.OrderServer():order} or {Advised.JoinServer():join}."
                 )
             );
         }
@@ -60,7 +60,7 @@ internal static class ContainmentReview
             {
                 yield return NeedsYou(
                     Message.Of("no_public_server", $"{pool.Name:name} has no public server to publish"),
-                    Message.Of("remove_country_name", $"Run 'nexaloak dns countries remove {pool.Country:country}'.")
+                    Message.Of("remove_country_name", $"Run {Advised.RemoveCountry(pool.Country):remove}.")
                 );
             }
         }
@@ -83,8 +83,7 @@ internal static class ContainmentReview
                 ),
                 Message.Of(
                     "hide_or_allow_domain",
-                    $"Run 'nexaloak vpn preset reality --target HOST', or accept that with "
-                        + $"'nexaloak bans containment enable --allow-domain'."
+                    $"Run {Advised.ImitateSite():imitate}, or accept that with {Advised.AllowDomain():allow}."
                 )
             )
             : null;
@@ -102,7 +101,7 @@ internal static class ContainmentReview
                 Message.Of("private_unobserved", $"No observer tests the private servers, so most of their bans go unnoticed"),
                 Message.Of(
                     "add_own_observer",
-                    $"Add a probe with 'nexaloak bans probes add NAME', or set \"own\": true for a URL observer that you run yourself."
+                    $"Add a probe with {Advised.AddProbe():add}, or set \"own\": true for a URL observer that you run yourself."
                 )
             );
         }
@@ -134,10 +133,7 @@ internal static class ContainmentReview
 
         var doing = Message.Of("cleared_first", $"Cleared users are served first. Users who wait for an address: {users:count}.");
         var problem = Message.Of("users_wait", $"Some users wait for a private server");
-        var remedy = Message.Of(
-            "servers_shorten_wait",
-            $"More servers shorten the wait. 'nexaloak bans containment suspects' lists the users."
-        );
+        var remedy = Message.Of("servers_shorten_wait", $"More servers shorten the wait. {Advised.ListSuspects():list} lists the users.");
 
         // Without a cloud provider, only the operator can add a server.
         long limitMs = fleet.Machines.Limits is null ? 0 : TimeSpan.MillisecondsPerHour;
@@ -147,7 +143,7 @@ internal static class ContainmentReview
                 Message.Of("addresses_used_up", $"The {perDay:count} new addresses of the last 24 hours are used up"),
                 0,
                 doing,
-                Message.Of("allow_more_addresses", $"Wait, or allow more with 'nexaloak bans containment enable --addresses-per-day N'.")
+                Message.Of("allow_more_addresses", $"Wait, or allow more with {Advised.AllowAddresses():allow}.")
             )
             : new Wait(problem, view.StartOf(ObservedWaits.PrivateServer), doing, limitMs, remedy)
             {
@@ -196,7 +192,7 @@ internal static class ContainmentReview
                     "quarantine_server",
                     $"Their only private server is the quarantine server. If that is banned, it gets a new address at most once a week."
                 ),
-                Message.Of("see_suspects", $"'nexaloak bans containment suspects' shows the evidence.")
+                Message.Of("see_suspects", $"{Advised.ListSuspects():list} shows the evidence.")
             );
         }
     }

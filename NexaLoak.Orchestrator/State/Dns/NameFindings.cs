@@ -33,12 +33,12 @@ internal static class NameFindings
         Message remedy = hasOwnCertificate
             ? Message.Of(
                 "set_certificate",
-                $"Set a certificate for {Message.List([.. fleet.CommonNames]):names} with 'nexaloak secrets set "
-                    + $"{SecretNames.DomainTls}'."
+                $"Set a certificate for {Message.List([.. fleet.CommonNames]):names} with {Advised.SetSecret(SecretNames.DomainTls):set}."
             )
             : Message.Of(
                 "check_new_name",
-                $"Check 'nexaloak dns certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns remove' removes a wrong name."
+                $"Check {Advised.CheckCertificate():check} and the DNS errors in {Advised.ShowStatus():show}. "
+                    + $"{Advised.RetireName():retire} removes a wrong name."
             );
         Message problem = Message.Of(
             "names_pending",

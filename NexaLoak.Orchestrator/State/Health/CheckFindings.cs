@@ -29,8 +29,7 @@ internal static class CheckFindings
             fleet.Server(fleet.Nodes[server.Name]).Role == ServerRole.Entry && fault.Stage is CheckStage.Engine
                 ? Message.Of(
                     "install_haproxy",
-                    $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see "
-                        + $"'nexaloak servers logs {server.Name:server}'."
+                    $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see {Advised.ShowLog(server.Name):show}."
                 )
                 : Remedy(fault.Stage, server.Name)
         );

@@ -37,7 +37,7 @@ internal static class RecoveryFileFindings
                 Message.Of(
                     "save_recovery",
                     $"Copy recovery.pem from {server:server} to your own computer or a password manager. By default it is below "
-                        + $"~/.config/nexaloak/fleets. Then run 'nexaloak backup recovery-saved'."
+                        + $"~/.config/nexaloak/fleets. Then run {Advised.ConfirmRecoveryCopy():confirm}."
                 ),
                 member is null || fleet.Server(fleet.Nodes[member]).IsDisconnected
                     ? Message.Of(

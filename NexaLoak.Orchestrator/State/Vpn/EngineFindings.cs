@@ -28,7 +28,10 @@ internal static class EngineFindings
                 view.StartOf(ObservedWaits.EngineRequest),
                 Waiting(fleet),
                 PreparationMs,
-                Message.Of("engine_stuck", $"See what is missing with 'nexaloak vpn engine', or run 'nexaloak vpn rollout cancel'.")
+                Message.Of(
+                    "engine_stuck",
+                    $"See what is missing with {Advised.ShowEngine():show}, or run {Advised.CancelRollout():cancel}."
+                )
             ).At(view.NowUnixMs);
         }
     }

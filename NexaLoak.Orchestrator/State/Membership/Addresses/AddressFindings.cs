@@ -49,8 +49,8 @@ internal static class AddressFindings
                 Message.Of("serves_outdated", $"{view.Name:server} keeps serving, but its status and its subscriptions are out of date."),
                 Message.Of(
                     "locate_leader",
-                    $"If {name:server} has a new IP address, run 'nexaloak servers address set {name:server}=ADDRESS'. "
-                        + $"Otherwise check its firewall, and run 'nexaloak doctor' there."
+                    $"If {name:server} has a new IP address, run {Advised.SetAddress(name):set}. Otherwise check its firewall, and run "
+                        + $"'nexaloak doctor' there."
                 )
             )
             : null;
@@ -60,13 +60,14 @@ internal static class AddressFindings
         fleet.NodeByAddress(address) is { } owner && owner.Name != node.Name
             ? Message.Of(
                 "address_taken",
-                $"The fleet still lists {owner.Name:server} at {address:address}. Start that server, give it its new address "
-                    + $"with 'nexaloak servers address set', or remove it."
+                $"The fleet still lists {owner.Name:server} at {address:address}. Start that server, give it its new address with "
+                    + $"{Advised.CorrectAddress():correct}, or remove it."
             )
             : Message.Of(
                 "address_unverified",
                 $"Check that nexaloak is running on {node.Name:server}, and that TCP port {FleetEndpoints.PortOf(fleet, node):port} of "
-                    + $"{address:address} is open and leads to it. If the address is wrong, correct it with 'nexaloak servers address set'."
+                    + $"{address:address} is open and leads to it. If the address is wrong, correct it with "
+                    + $"{Advised.CorrectAddress():correct}."
             );
 
     /// <summary>Names the command in the first finding that a changed public address would explain.</summary>
@@ -88,10 +89,7 @@ internal static class AddressFindings
 
         if (first >= 0 && !fleet.Published.IsEmpty && fleet.Nodes.Values.Any(node => AddressRanges.IsPublic(node.Address)))
         {
-            Message hint = Message.Of(
-                "address_hint",
-                $"If servers have new IP addresses, name them all in 'nexaloak servers address set NAME=ADDRESS ...'."
-            );
+            Message hint = Message.Of("address_hint", $"If servers have new IP addresses, name them all in {Advised.SetAddresses():set}.");
             all[first] = all[first] with
             {
                 Remedy = all[first].Level == VerdictLevel.Handled ? hint : Message.Join(" ", all[first].Remedy, hint),

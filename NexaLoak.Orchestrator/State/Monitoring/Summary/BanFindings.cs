@@ -115,14 +115,14 @@ internal static class BanFindings
                 isManual ? Message.Of("removed_until_cleared", $"No observer reports this ban, so it lasts until you clear it.") : "",
                 DescribeDns(fleet, [.. servers.Select(server => server.Node)], isManual), meanwhile),
             servers.TrueForAll(server => fleet.Server(server.Node).Role == ServerRole.Entry)
-                    ? Message.Of("add_entry", $"Add another entry server with 'nexaloak servers join-token --entry'.")
+                    ? Message.Of("add_entry", $"Add another entry server with {Advised.JoinEntryServer():join}.")
                 : isManual ? remedy.Advice
                 : Advice(remedy)
         );
         bool isRepaired = servers.TrueForAll(one => relayed.Contains(one.Node.Name) || ReplacedServers.HasSuccessor(fleet, one.Node));
         return isHandled && isRepaired
             ? Verdict.Notice(finding.Problem, finding.SinceUnixMs, finding.Action,
-                Message.Of("remove_if_unneeded", $"If you no longer need a banned server, run 'nexaloak servers remove NAME'."))
+                Message.Of("remove_if_unneeded", $"If you no longer need a banned server, run {Advised.RemoveServer():remove}."))
             : finding.WaitIf(isHandled, nowUnixMs);
     }
 
@@ -141,8 +141,8 @@ internal static class BanFindings
                 isHandled ? Message.Of("tests_address_first", $"The fleet tests a new address first.") : ""),
             Message.Join(" ",
                     Message.Of("test_from_inside",
-                        $"Test {names:servers} from inside the country. Then run 'nexaloak bans confirm {name:name}' or 'nexaloak bans "
-                            + $"clear {name:name}'."),
+                        $"Test {names:servers} from inside the country. Then run {Advised.ConfirmBan(name):confirm} or "
+                            + $"{Advised.ClearBan(name):clear}."),
                     Advice(remedy)),
             FindingCodes.BanSuspected
         ).WaitIf(isHandled, nowUnixMs);
@@ -202,7 +202,8 @@ internal static class BanFindings
             Message.Of("fails_observers", $"{tests.Key:server} has failed the observers' last test"),
             tests.Max(reach => reach.SinceUnixMs),
             Message.Of("retests_first", $"The fleet repeats the test before it acts."),
-            Message.Of("see_ban_list", $"'nexaloak bans list' shows the results, and 'nexaloak bans confirm NAME' treats them as a ban.")
+            Message.Of("see_ban_list",
+                $"{Advised.ListBans():list} shows the results, and {Advised.ConfirmBan():confirm} treats them as a ban.")
         ).WaitIf(isHandled: true, nowUnixMs);
 
     // A server that is blocked for a minority of the users is not banned, but they do notice.
@@ -222,8 +223,8 @@ internal static class BanFindings
             blocked.Min(one => one.Reach.SinceUnixMs),
             Message.Of("most_get_through", $"DNS stays unchanged, because most users are in other networks."),
             Message.Of("confirm_or_clear",
-                $"The cause is {Remedy.For(blocked.Key).Cause:cause}. 'nexaloak bans confirm NAME' treats it as a ban, and 'nexaloak bans "
-                    + $"clear NAME' accepts it.")
+                $"The cause is {Remedy.For(blocked.Key).Cause:cause}. {Advised.ConfirmBan():confirm} treats it as a ban, and "
+                    + $"{Advised.ClearBan():clear} accepts it.")
         );
 
     private static Verdict WaitIf(this Verdict finding, bool isHandled, long nowUnixMs) =>

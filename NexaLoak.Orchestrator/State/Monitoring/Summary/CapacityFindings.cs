@@ -45,7 +45,10 @@ internal static class CapacityFindings
                     "cloud_skipped_until",
                     $"The fleet skips {place:cloud} until {Words.Moment(pause.UntilUnixMs, nowUnixMs):time}."
                 ),
-                Message.Of("resume_clouds", $"{Words.Sentence(pause.Reason):error} After you fix that, run 'nexaloak clouds resume'.")
+                Message.Of(
+                    "resume_clouds",
+                    $"{Words.Sentence(pause.Reason):error} After you fix that, run {Advised.ResumeClouds():resume}."
+                )
             )
             : Verdict.Notice(
                 Message.Of("orders_skip", $"Orders skip {place:cloud}"),
@@ -55,7 +58,7 @@ internal static class CapacityFindings
                     $"{place:cloud} is paused until {Words.Moment(pause.UntilUnixMs, nowUnixMs):time}: "
                         + $"{Words.Sentence(pause.Reason):error}"
                 ),
-                Message.Of("end_pause", $"To end the pause sooner, run 'nexaloak clouds resume'.")
+                Message.Of("end_pause", $"To end the pause sooner, run {Advised.ResumeClouds():resume}.")
             );
 
     private static Verdict NotMoved(Machine machine) =>
@@ -63,6 +66,6 @@ internal static class CapacityFindings
             Message.Of("no_new_address", $"{machine.Name:server} did not get a new address"),
             machine.StageUnixMs,
             Message.Of("keeps_address", $"{machine.Name:server} keeps its address: {Words.Sentence(machine.Note):error}"),
-            Message.Of("replace_instead", $"If no replacement is on its way, run 'nexaloak servers replace {machine.Name:server}'.")
+            Message.Of("replace_instead", $"If no replacement is on its way, run {Advised.ReplaceServer(machine.Name):replace}.")
         );
 }

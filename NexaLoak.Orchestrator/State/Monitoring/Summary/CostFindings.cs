@@ -59,9 +59,8 @@ internal static class CostFindings
             Message.Of("keeps_serving", $"{traffic.Name:server} keeps serving."),
             Message.Of(
                 "avoid_excess_traffic",
-                $"{traffic.Name:server} has used {Describe(traffic):used} this month, and the provider may bill the excess{rate:rate}. "
-                    + $"To avoid that, run "
-                    + $"'nexaloak servers drain {traffic.Name:server}', or replace it with a size that includes more traffic."
+                $"{traffic.Name:server} has used {Describe(traffic):used} this month, and the provider may bill the excess{rate:rate}. To "
+                    + $"avoid that, run {Advised.Drain(traffic.Name):drain}, or replace it with a size that includes more traffic."
             )
         );
     }
@@ -102,8 +101,8 @@ internal static class CostFindings
                 Message.Of("orders_within_budget", $"The fleet orders no server or address that the limit does not cover."),
                 Message.Of(
                     "reduce_costs",
-                    $"Traffic beyond the allowances costs {MonthlyBudget.Money(cost.TrafficCents, cost.Currency):cost} so far. "
-                        + $"Run 'nexaloak clouds' for the details, then drain servers or raise limits.monthly."
+                    $"Traffic beyond the allowances costs {MonthlyBudget.Money(cost.TrafficCents, cost.Currency):cost} so far. Run "
+                        + $"{Advised.ShowClouds():show} for the details, then drain servers or raise limits.monthly."
                 )
             )
             : null;

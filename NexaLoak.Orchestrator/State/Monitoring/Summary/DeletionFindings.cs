@@ -52,7 +52,8 @@ internal static class DeletionFindings
     /// <summary>The finding for a server or an address that the fleet deletes after the grace period, if nothing prevents it.</summary>
     public static Verdict Undecided(Message problem, long sinceUnixMs, string title, string handle, Message? obstacle, NodeView view)
     {
-        var decide = Message.Of("keep_or_delete", $"Run 'nexaloak clouds keep {handle:name}' or 'nexaloak clouds delete {handle:name}'.");
+        var decide = Message.Of("keep_or_delete",
+            $"Run {Advised.KeepCloudServer(handle):keep} or {Advised.DeleteCloudServer(handle):delete}.");
         var action = Message.Of("will_be_deleted", $"{title:name} will be deleted.");
         return obstacle is null
             ? new Wait(problem, sinceUnixMs, action, view.OrphanGraceMs + StuckMs, decide) { Advice = decide }.At(view.NowUnixMs)
@@ -73,18 +74,17 @@ internal static class DeletionFindings
     {
         { Stage: MachineStage.Deleting } =>
             Deletion(machine.Name, machine.StageUnixMs, machine.Note,
-                Message.Of("then_forget", $" and run 'nexaloak clouds forget {machine.Name:server}'")).At(nowUnixMs),
+                Message.Of("then_forget", $" and run {Advised.ForgetCloudServer(machine.Name):forget}")).At(nowUnixMs),
         { IsComing: true } when MachineMembers.IsNameTaken(fleet, machine) => new Verdict(
             VerdictLevel.NeedsYou,
             Message.Of("name_taken", $"Another server joined as {machine.Name:server} while the fleet provisioned one of that name"), 0, "",
             Message.Of("join_under_other_name",
-                $"Run "
-                    + $"'nexaloak servers remove {machine.Name:server}', which also cancels the order, "
-                    + $"and join your server under another name.")),
+                $"Run {Advised.RemoveServer(machine.Name):remove}, which also cancels the order, and join your server under another "
+                    + $"name.")),
         { IsComing: true } when machine.Note.StartsWith(DeletionRules.HeldNote, StringComparison.Ordinal) => new Verdict(
             VerdictLevel.NeedsYou,
             Message.Of("provisioning_unfinished", $"Provisioning {machine.Name:server} did not finish"), machine.StageUnixMs, "",
-            Message.Of("delete_unless_used", $"Run 'nexaloak clouds delete {machine.Name:server}' unless it has users.")),
+            Message.Of("delete_unless_used", $"Run {Advised.DeleteCloudServer(machine.Name):delete} unless it has users.")),
         _ => null,
     };
 
@@ -107,7 +107,7 @@ internal static class DeletionFindings
             VerdictLevel.NeedsYou,
             Message.Of("replaced_not_deleted",
                 $"{pair.Member.Name:server} was replaced, but is not deleted"), pair.Successor.ServedUnixMs, "",
-            Message.Of("remove_now", $"'nexaloak servers remove {pair.Member.Name:server}' deletes it now."));
+            Message.Of("remove_now", $"{Advised.RemoveServer(pair.Member.Name):remove} deletes it now."));
 
     // No provider lists an operator's own servers. Their DNS records are the only trace of those that joined after the backup.
     private static IEnumerable<Verdict> JoinedLater(FleetData fleet, ulong term) =>
@@ -123,5 +123,5 @@ internal static class DeletionFindings
             Message.Of("missing_after_restore",
                 $"The restored state has no record of {record.Node:server} ({record.Address:address})"), record.BegunUnixMs,
             Message.Of("serves_old_users", $"If {record.Node:server} is still running, it serves the users that it last received."),
-            Message.Of("join_again", $"To make {record.Node:server} a member, join it again with 'nexaloak servers join-token'."));
+            Message.Of("join_again", $"To make {record.Node:server} a member, join it again with {Advised.JoinServer():join}."));
 }

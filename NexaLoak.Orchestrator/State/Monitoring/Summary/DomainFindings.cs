@@ -83,8 +83,7 @@ internal static class DomainFindings
 
     private static Message HowToResume(FleetData fleet) =>
         DrainedResort(fleet) is { } drained
-            ? Message.Of("undrain_working", $"A drained server works. To send users to it, run "
-                + $"'nexaloak servers undrain {drained.Name:server}'.")
+            ? Message.Of("undrain_working", $"A drained server works. To send users to it, run {Advised.Undrain(drained.Name):undrain}.")
             : Message.Of("resume_dns", $"Fix the cause to resume DNS updates.");
 
     private static string? NoteOf(FleetData fleet, ServerSummary server) => fleet.Names.Notes
@@ -122,7 +121,7 @@ internal static class DomainFindings
         Message.Of("unmanaged_records", $"Unmanaged DNS records point to {servers:servers}"),
         0,
         Message.Of("records_unchanged", $"The fleet does not change these records at {names:names}."),
-        Message.Of("adopt_records", $"To let the fleet manage them, run 'nexaloak dns adopt'."));
+        Message.Of("adopt_records", $"To let the fleet manage them, run {Advised.AdoptRecords():adopt}."));
 
     private static Verdict Adopted(NodeView view, Message servers, Message names) => new Wait(
         Message.Of("adopting_records", $"The fleet is adopting the DNS records of {servers:servers}"),

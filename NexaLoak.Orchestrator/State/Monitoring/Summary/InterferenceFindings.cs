@@ -36,7 +36,7 @@ internal static class InterferenceFindings
             Message.Of("dns_unchanged", $"DNS stays unchanged."),
             Message.Of(
                 "throttled_advice",
-                $"If other foreign sites are fast on the probe's computer, run 'nexaloak bans confirm NAME' to treat this as a ban."
+                $"If other foreign sites are fast on the probe's computer, run {Advised.ConfirmBan():confirm} to treat this as a ban."
             )
         );
 
@@ -50,7 +50,7 @@ internal static class InterferenceFindings
                     Message.Of("controls_effect", $"If all servers fail there, the fleet cannot rule out a shutdown, and waits for you."),
                     Message.Of(
                         "controls_advice",
-                        $"Set other 'controls' with 'nexaloak bans observers set FILE'. A probe then needs a new token."
+                        $"Set other 'controls' with {Advised.SetObservers():set}. A probe then needs a new token."
                     )
                 ),
             ]

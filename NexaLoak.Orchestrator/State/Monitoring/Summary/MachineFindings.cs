@@ -38,7 +38,7 @@ internal static class MachineFindings
             " ",
             Wait.SeeLog(view.Leader ?? view.Name),
             machine.IsComing
-                ? Message.Of("delete_unless_used", $"Run 'nexaloak clouds delete {machine.Name:server}' unless it has users.")
+                ? Message.Of("delete_unless_used", $"Run {Advised.DeleteCloudServer(machine.Name):delete} unless it has users.")
                 : "")).At(view.NowUnixMs);
 
     private static bool IsGivenUp(FleetMachines machines, Machine machine, long nowUnixMs) =>
@@ -54,7 +54,7 @@ internal static class MachineFindings
             ? Message.Of("server_deleted", $"{machine.Name:server} was deleted: {Words.Sentence(machine.Failure):error}")
             : Message.Of("server_not_created", $"{machine.Name:server} was not created: {Words.Sentence(machine.Failure):error}"),
         Message.Of("retry_provisioning",
-            $"If the fleet does not retry within minutes, fix the cause. 'nexaloak servers provision' retries immediately."));
+            $"If the fleet does not retry within minutes, fix the cause. {Advised.OrderServer():order} retries immediately."));
 
     private static IEnumerable<Verdict> Held(FleetData fleet, long nowUnixMs) =>
         from node in fleet.Nodes.Values

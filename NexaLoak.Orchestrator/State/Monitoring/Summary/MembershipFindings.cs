@@ -39,8 +39,8 @@ internal static class MembershipFindings
             0,
             Message.Of("no_updates", $"They keep running, but receive no updates."),
             Message.Of("remove_or_confirm",
-                $"Remove those that you no longer control with 'nexaloak servers remove NAME --seized', then run "
-                    + $"'nexaloak servers confirm'.")),
+                $"Remove those that you no longer control with {Advised.RemoveSeized():remove}, then run "
+                    + $"{Advised.ConfirmServers():confirm}.")),
     ];
 
     private static IEnumerable<Verdict> Contests(FleetData fleet) =>
@@ -53,7 +53,7 @@ internal static class MembershipFindings
             offer.ContestedUnixMs,
             Message.Of("join_token_spent", $"The token was already used from {offer.UsedFrom:address}, and is no longer valid."),
             Message.Of("remove_if_foreign",
-                $"If the server at {offer.UsedFrom:address} is not yours, run 'nexaloak servers remove {offer.Node:server} --seized'."));
+                $"If the server at {offer.UsedFrom:address} is not yours, run {Advised.RemoveSeized(offer.Node):remove}."));
 
     private static IEnumerable<Verdict> PausedRemovals(FleetData fleet) =>
         from node in fleet.Nodes.Values
@@ -63,7 +63,7 @@ internal static class MembershipFindings
             Message.Of("removal_paused", $"The removal of {node.Name:server} is paused"),
             0,
             Message.Of("removal_continues", $"The removal continues when another server can take the users."),
-            Message.Of("cancel_removal", $"To cancel the removal, run 'nexaloak servers undrain {node.Name:server}'."));
+            Message.Of("cancel_removal", $"To cancel the removal, run {Advised.Undrain(node.Name):undrain}."));
 
     private static IEnumerable<Verdict> Leaving(FleetData fleet, NodeView view)
     {

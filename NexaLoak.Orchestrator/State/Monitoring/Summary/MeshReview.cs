@@ -40,7 +40,7 @@ internal static class MeshReview
                 VerdictLevel.NeedsYou,
                 Message.Of("not_in_mesh", $"{names:servers} {(cause.Count() == 1 ? "is" : "are")} not in the mesh"), 0,
                 $"{names}: {Words.Sentence(cause.Key)}",
-                Message.Of("fix_mesh", $"Fix the error on {names:servers}, or disable the mesh with 'nexaloak mesh disable'."));
+                Message.Of("fix_mesh", $"Fix the error on {names:servers}, or disable the mesh with {Advised.DisableMesh():disable}."));
         }
     }
 }

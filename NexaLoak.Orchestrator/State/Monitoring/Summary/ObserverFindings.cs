@@ -29,8 +29,7 @@ internal static class ObserverFindings
             Message.Of(
                 "check_probe",
                 $"It may have stopped, or {probe.Place:network} is shut down or blocks all servers. Read its output. If only the servers "
-                    + $"fail there, "
-                    + $"run 'nexaloak bans confirm NAME' for each. 'nexaloak bans probes remove {name:name}' removes the probe."
+                    + $"fail there, run {Advised.ConfirmBan():confirm} for each. {Advised.RemoveProbe(name):remove} removes the probe."
             )
         );
 
@@ -43,6 +42,6 @@ internal static class ObserverFindings
             Message.Of("observer_failing", $"The ban observer {source.Key:name} is failing"),
             source.Value.FailingSinceUnixMs,
             Message.Of("detection_continues", $"Ban detection continues with the other observers and the users' connections."),
-            Message.Of("see_observers", $"{Words.Sentence(source.Value.Error):error} 'nexaloak bans observers' shows all observers.")
+            Message.Of("see_observers", $"{Words.Sentence(source.Value.Error):error} {Advised.ListObservers():list} shows all observers.")
         );
 }

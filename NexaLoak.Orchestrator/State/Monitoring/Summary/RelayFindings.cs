@@ -22,7 +22,7 @@ internal static class RelayFindings
                 VerdictLevel.NeedsYou,
                 Message.Of("unreachable_behind_nat",
                     $"Users can't reach {names:servers}, which {(alone.Length == 1 ? "is" : "are")} behind NAT"), 0, "",
-                Message.Of("enable_relay", $"Enable a relay on another server: 'nexaloak servers relays enable NAME'."));
+                Message.Of("enable_relay", $"Enable a relay on another server: {Advised.EnableRelay():enable}."));
         }
 
         foreach (IGrouping<string, Relay> shut in fleet.Relays.Relays.Values.Where(relay => IsToBlame(fleet, relay)).GroupBy(relay => relay.Entry))

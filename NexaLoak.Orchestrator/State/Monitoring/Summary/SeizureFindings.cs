@@ -62,10 +62,12 @@ internal static class SeizureFindings
             "",
             Message.Of(
                 "replace_credentials",
-                $"Revoke the old values, and set new ones: "
-                    + $"{string.Join("; ", all.Select(one => $"{one.Name} with {one.Remedy}")):commands}."
+                $"Revoke the old values, and set new ones: {Message.Join("; ", all.Select(Replacement)):commands}."
             )
         );
+
+    private static Message Replacement(Credential credential) =>
+        Message.Of("replace_credential", $"{credential.Name:name} with {credential.Remedy:command}");
 
     private static IEnumerable<Verdict> Users(FleetData fleet, long nowUnixMs)
     {
@@ -83,11 +85,8 @@ internal static class SeizureFindings
                 ),
                 Message.Join(
                     " ",
-                    Leaks.AreRecorded(fleet) ? "" : Message.Of("finish_upgrade", $"Run 'nexaloak upgrade finish'."),
-                    Message.Of(
-                        "preview_renewal",
-                        $"See what a renewal costs users with 'nexaloak users bulk rotate-links --exposed --grace-days 7 --dry-run'."
-                    )
+                    Leaks.AreRecorded(fleet) ? "" : Message.Of("finish_upgrade", $"Run {Advised.FinishUpgrade():finish}."),
+                    Message.Of("preview_renewal", $"See what a renewal costs users with {Advised.PreviewRotation():preview}.")
                 )
             );
         }
@@ -104,8 +103,7 @@ internal static class SeizureFindings
                 Message.Of("old_url_gets_new", $"Until then, anyone with an old subscription URL can get the new one."),
                 Message.Of(
                     "send_new_urls",
-                    $"Send these users their new URLs. To revoke both the old and the new ones, "
-                        + $"run 'nexaloak users bulk rotate-links --exposed --grace-days 0'."
+                    $"Send these users their new URLs. To revoke both the old and the new ones, run {Advised.RevokeExposedLinks():revoke}."
                 )
             );
         }

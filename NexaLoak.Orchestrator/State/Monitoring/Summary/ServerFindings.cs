@@ -70,8 +70,8 @@ internal static class ServerFindings
             Message.Of("stranger_found", $"The VPN port at {server.Address:address} does not present the fleet's certificate."),
             Whereabouts(fleet, [server])),
         Message.Of("name_new_address",
-            $"Start {server.Name:server} if it is off. If it does not report a new address within a minute, "
-            + $"run 'nexaloak servers address set {server.Name:server}=ADDRESS'."));
+            $"Start {server.Name:server} if it is off. If it does not report a new address within a minute, run "
+                + $"{Advised.SetAddress(server.Name):set}."));
 
     private static Verdict Replaced(FleetData fleet, NodeView view, List<ServerSummary> servers) => new Wait(
         Message.Of("servers_crashed", $"{Names(servers):servers} {Have(servers)} crashed"),
@@ -80,7 +80,8 @@ internal static class ServerFindings
             Message.Of("replacement_planned", $"The fleet provisions a replacement if the outage continues.")),
         view.ProvisionAfterMs + ReplacementMs,
         Message.Of("repair_or_replace",
-            $"Repair {Names(servers):servers}, or run 'nexaloak servers replace NAME'. 'nexaloak clouds' shows what holds up an order."))
+            $"Repair {Names(servers):servers}, or run {Advised.ReplaceServer():replace}. {Advised.ShowClouds():show} shows what holds up "
+                + $"an order."))
     {
         OverdueProblem = Message.Of("crashed_not_replaced", $"{Names(servers):servers} {Have(servers)} crashed, without a replacement"),
     }.At(view.NowUnixMs);
@@ -107,9 +108,10 @@ internal static class ServerFindings
         return Message.Join(" ", failed.Count == 0
             ? remedies
             : remedies.Append(Message.Of("restart_vpn",
-                $"Restart the VPN service of {Names(failed):servers}. If it keeps failing after an upgrade, run 'nexaloak upgrade' "
-                + $"with the previous package, or with a corrected one once new features are active. "
-                + $"If the service runs, check that no firewall closes its port.")));
+                $"Restart the VPN service of {Names(failed):servers}. If it keeps failing after an upgrade, run "
+                    + $"{Advised.Upgrade():upgrade} with the previous package, or with a corrected one once new features are active. "
+                    + $"If the service runs, check that no firewall closes its port."
+                    + $"{Advised.RestartVpn([.. failed.Select(server => server.Name)]):restart}")));
     }
 
     private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)
@@ -123,7 +125,8 @@ internal static class ServerFindings
             Message.Join(" ", Whereabouts(fleet, servers),
                 serving.Count == 0 ? "" : Message.Of("vpn_answers", $"The VPN service of {Names(serving):servers} answers.")),
             servers.TrueForAll(server => fleet.Membership.Unconfirmed.Contains(server.Name))
-                ? Message.Of("confirm_servers", $"After the restore, confirm {Names(servers):servers} with 'nexaloak servers confirm'.")
+                ? Message.Of("confirm_servers",
+                    $"After the restore, confirm {Names(servers):servers} with {Advised.ConfirmServers():confirm}.")
                 : Message.Of("check_servers", $"Check nexaloak and the network of {Names(servers):servers}."));
     }
 

@@ -51,8 +51,7 @@ internal static class SpareAddressFindings
     private static Message Repair(string server) =>
         Message.Of(
             "repair_spare",
-            $"Find the address with 'nexaloak servers address spare list'. Add it to the network configuration of {server:server}, "
-                + $"and open the "
-                + $"same ports as for its current address. Or run 'nexaloak servers address spare remove {server:server} ADDRESS'."
+            $"Find the address with {Advised.ListSpares(server):list}. Add it to the network configuration of {server:server}, and open "
+                + $"the same ports as for its current address. Or run {Advised.RemoveSpare(server):remove}."
         );
 }

@@ -27,7 +27,7 @@ internal static class TrafficFindings
             ),
             Message.Of(
                 "check_last_change",
-                $"Check the last change with 'nexaloak admin audit', and undo a bad config with 'nexaloak vpn rollback'. "
+                $"Check the last change with {Advised.ShowAuditLog():show}, and undo a bad config with {Advised.RevertConfig():revert}. "
                     + $"Otherwise test a link from the users' network: the domain or the servers may be blocked."
             ),
             FindingCodes.TrafficCollapsed
@@ -46,9 +46,8 @@ internal static class TrafficFindings
             Message.Of("report_ignored", $"That report was not counted."),
             Message.Of(
                 "remove_if_compromised",
-                $"If {server.Key:server} may be compromised, run 'nexaloak servers remove {server.Key:server} --seized', "
-                    + $"which also undoes its "
-                    + $"earlier reports."
+                $"If {server.Key:server} may be compromised, run {Advised.RemoveSeized(server.Key):remove}, which also undoes its earlier "
+                    + $"reports."
             )
         );
 }

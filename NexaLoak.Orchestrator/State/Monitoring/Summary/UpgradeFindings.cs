@@ -35,8 +35,8 @@ internal static class UpgradeFindings
                         ? Message.Of("new_features_off", $"Features that the previous version does not support stay off.")
                         : "",
                     Message.Of("finish_or_roll_back",
-                        $"If the fleet is healthy, run 'nexaloak upgrade finish'. Until then you can roll back: "
-                        + $"run 'nexaloak upgrade' with the previous package."),
+                        $"If the fleet is healthy, run {Advised.FinishUpgrade():finish}. Until then you can roll back: run "
+                            + $"{Advised.Upgrade():upgrade} with the previous package."),
                     FindingCodes.UpgradeUnfinished),
             },
         ];
@@ -58,7 +58,7 @@ internal static class UpgradeFindings
             rollout.TurnUnixMs,
             Message.Join(" ", progress, outage),
             (long)Rollout.TurnLimit.TotalMilliseconds + TimeSpan.MillisecondsPerMinute,
-            Message.Of("upgrade_stuck", $"Check that the fleet has a leader, and run 'nexaloak upgrade' with the package again.")
+            Message.Of("upgrade_stuck", $"Check that the fleet has a leader, and run {Advised.Upgrade():upgrade} with the package again.")
         ).At(nowUnixMs);
     }
 
@@ -75,7 +75,8 @@ internal static class UpgradeFindings
             Message.Join(
                 " ",
                 Message.Of("retry_upgrade",
-                    $"Fix the cause and run 'nexaloak upgrade PACKAGE' again, or roll back by running it with the previous package."),
+                    $"Fix the cause and run {Advised.InstallPackage():install} again, or roll back by running it with the previous "
+                        + $"package."),
                 failing.Count == 0 ? "" : Message.Of("roll_back_manually",
                     $"If the outage of {Message.List(failing):servers} lasts, install the previous package there with 'dpkg -i'.")));
     }
@@ -109,10 +110,10 @@ internal static class UpgradeFindings
         return !CommandKinds.AwaitsFinish(fleet) ? null
             : ServerVersion.TooOldFor(fleet, CommandKinds.Known) is { Count: > 0 } old
                 ? Older(old, pending,
-                    Message.Of("then_finish", $"Then run 'nexaloak upgrade finish'.")) with { Code = FindingCodes.UpgradeUnfinished }
+                    Message.Of("then_finish", $"Then run {Advised.FinishUpgrade():finish}.")) with { Code = FindingCodes.UpgradeUnfinished }
             : new(VerdictLevel.NeedsYou, Message.Of("upgrade_not_finished", $"The upgrade is not finished"), 0, pending,
                 Message.Of("finish_if_healthy",
-                    $"If the fleet is healthy, run 'nexaloak upgrade finish'."), FindingCodes.UpgradeUnfinished);
+                    $"If the fleet is healthy, run {Advised.FinishUpgrade():finish}."), FindingCodes.UpgradeUnfinished);
     }
 
     private static Verdict Older(List<string> servers, Message effect, Message nextStep) => new(

@@ -44,8 +44,8 @@ internal static class UserLossFindings
             ),
             Message.Of(
                 "ask_user_to_test",
-                $"Ask a user to try {names:servers}. If that fails while foreign sites open, run 'nexaloak bans confirm {name:name}', and "
-                    + $"otherwise 'nexaloak bans clear {name:name}'. With an observer, the fleet tests this itself."
+                $"Ask a user to try {names:servers}. If that fails while foreign sites open, run {Advised.ConfirmBan(name):confirm}, and "
+                    + $"otherwise {Advised.ClearBan(name):clear}. With an observer, the fleet tests this itself."
             )
         );
     }

@@ -8,8 +8,8 @@ internal static class VpnFindings
 {
     /// <summary>What starts the VPN services of a new fleet.</summary>
     public static readonly Message SetFirstDocument =
-        Message.Of("set_first_config", $"On a voter, run 'nexaloak dns certificate enable --agree', 'nexaloak vpn example > service.json' "
-        + $"and 'nexaloak vpn set service.json'.");
+        Message.Of("set_first_config",
+            $"On a voter, run {Advised.IssueCertificate():issue}, {Advised.CreateExample():create} and {Advised.SetExample():set}.");
 
     /// <summary>Whether the node would run its VPN service if the fleet had a config for it.</summary>
     public static bool AwaitsFirstDocument(FleetData fleet, NodeView view) =>
@@ -36,8 +36,8 @@ internal static class VpnFindings
                 0,
                 string.Join(' ', refusals.Select(refusal => Words.Sentence(refusal.Why))),
                 Message.Of("provide_missing",
-                    $"Provide what {names:servers} {(refusals.Count == 1 ? "lacks" : "lack")}, or set another VPN config with 'nexaloak "
-                        + $"vpn set'."));
+                    $"Provide what {names:servers} {(refusals.Count == 1 ? "lacks" : "lack")}, or set another VPN config with "
+                        + $"{Advised.EditConfig():edit}."));
         }
 
         if (fleet.Engine.Failure.Length > 0)
@@ -48,7 +48,7 @@ internal static class VpnFindings
                     $"The new engine version failed: all servers keep {fleet.Engine.Name:engine}"), fleet.Engine.SinceUnixMs,
                 Words.Sentence(fleet.Engine.Failure),
                 Message.Of("choose_engine",
-                    $"Install another version, or cancel the update with 'nexaloak vpn engine use \"{fleet.Engine.Name:engine}\"'."));
+                    $"Install another version, or cancel the update with {Advised.PinEngine(fleet.Engine.Name):pin}."));
         }
 
         if (view.IsFresh && AwaitsFirstDocument(fleet, view))
@@ -76,8 +76,9 @@ internal static class VpnFindings
             0,
             Message.Of("count_without_link",
                 $"The VPN config has no entry for {count:count} active user{(count == 1 ? "" : "s")}. {why:reason}"),
-            Message.Of("give_link", $"Find them with 'nexaloak users list'. Change their groups with 'nexaloak users bulk edit', "
-                + $"disable them, or correct the config with 'nexaloak vpn set'.")),
+            Message.Of("give_link",
+                $"Find them with {Advised.ListUsers():list}. Change their groups with {Advised.ChangeUsers():change}, disable them, or "
+                    + $"correct the config with {Advised.EditConfig():edit}.")),
     ];
 
     /// <summary>The finding for imported users whose links from their panel do not work.</summary>
@@ -88,12 +89,13 @@ internal static class VpnFindings
             Message.Of("old_links_broken", $"The old links of imported users do not work"),
             0,
             Message.Of("count_old_links", $"Imported users without a working link who have not connected yet: {count:count}. {why:reason}"),
-            Message.Of("keep_old_links", $"Add the panel's inbounds with 'nexaloak vpn set', or send these users their new links.")),
+            Message.Of("keep_old_links",
+                $"Add the panel's inbounds with {Advised.EditConfig():edit}, or send these users their new links.")),
     ];
 
     /// <summary>The remedy for a VPN service that an operator has stopped.</summary>
     public static Message StartService(string server) =>
-        Message.Of("start_vpn", $"An operator has stopped the VPN service of {server:server}: run 'nexaloak vpn start {server:server}'.");
+        Message.Of("start_vpn", $"An operator has stopped the VPN service of {server:server}: run {Advised.StartVpn(server):start}.");
 
     private static Verdict Exited(FleetData fleet, NodeView view) => new Wait(
         Message.Of("vpn_exited", $"The VPN service of {view.Name:server} has exited"),

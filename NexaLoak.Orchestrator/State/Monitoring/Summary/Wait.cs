@@ -24,7 +24,7 @@ internal sealed record Wait(Message Problem, long SinceUnixMs, Message Action, l
     public string? Code { get; init; }
 
     /// <summary>The remedy for an error that only a server's log has.</summary>
-    public static Message SeeLog(string server) => Message.Of("see_log", $"See the error with 'nexaloak servers logs {server:server}'.");
+    public static Message SeeLog(string server) => Message.Of("see_log", $"See the error with {Advised.ShowLog(server):show}.");
 
     /// <summary>The finding at a time.</summary>
     public Verdict At(long nowUnixMs) =>

@@ -16,6 +16,6 @@ internal static class WebhookFindings
                 : Message.Of("webhook_lost_events", $"The webhook {hook.Key:name} has lost events"),
             hook.Value.Queue.FirstOrDefault()?.TimeUnixMs ?? 0,
             Message.Of("webhook_retried", $"The leader keeps trying to deliver its queue."),
-            Message.Of("check_webhook", $"Run 'nexaloak admin webhooks list' for details, and check the receiver.")
+            Message.Of("check_webhook", $"Run {Advised.ListWebhooks():list} for details, and check the receiver.")
         );
 }

@@ -9,7 +9,7 @@ namespace NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 /// <param name="SinceUnixMs">When it was set; 0 if that is not known.</param>
 /// <param name="Values">Fingerprints of the values in it.</param>
 /// <param name="ExitNode">The Raft ID of the exit node that has it besides the voters, or <see cref="AllExitNodes"/>; 0 for none.</param>
-internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, ulong[] Values, ulong ExitNode = 0)
+internal sealed record Credential(string Name, Message Remedy, long SinceUnixMs, ulong[] Values, ulong ExitNode = 0)
 {
     private const ulong AllExitNodes = ulong.MaxValue;
 
@@ -71,20 +71,14 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
 
         // Certificates are renewed one by one, so one of several keys may be older than the secret.
         bool isShared = name == SecretNames.DomainTls;
-        return new(
-            name,
-            $"'{SecretNames.CommandFor(name)}'",
-            isShared && values.Length > 1 ? 0 : since,
-            values,
-            isShared ? AllExitNodes : 0
-        );
+        return new(name, RemedyFor(name), isShared && values.Length > 1 ? 0 : since, values, isShared ? AllExitNodes : 0);
     }
 
     /// <summary>What is written into a VPN config, or sealed with it.</summary>
     public static Credential Of(FleetData fleet, VpnDocument config) =>
         new(
             "the keys and passwords in the VPN config",
-            "'nexaloak vpn set FILE'",
+            Advised.SetConfig(),
             0,
             [
                 .. Fingerprints.FieldsOf(config.Text, VpnFields).Select(Fingerprints.Of),
@@ -101,4 +95,15 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
                 ? server.WasVoter || ExitNode == AllExitNodes || (ExitNode != 0 && ExitNode == server.RaftId)
                 : AuthorityRecord == SecretNames.AuthorityOn(server.Server)
         );
+
+    private static Message RemedyFor(string secret) =>
+        secret switch
+        {
+            SecretNames.Cloudflare or SecretNames.DomainTls => Advised.SetSecret(secret),
+            SecretNames.Acme => Advised.IssueCertificate(),
+            SecretNames.Clouds => Advised.ConfigureClouds(),
+            SecretNames.Observers => Advised.SetObservers(),
+            SecretNames.RecoverySaved => Advised.ConfirmRecoveryCopy(),
+            _ => $"'{SecretNames.CommandFor(secret)}'",
+        };
 }

@@ -20,7 +20,7 @@ internal static class RealityKeyFindings
                 ),
                 seizure.TimeUnixMs,
                 "",
-                Message.Of("rotate_key", $"Run 'nexaloak vpn key rotate'. All REALITY links change.")
+                Message.Of("rotate_key", $"Run {Advised.RotateKey():rotate}. All REALITY links change.")
             );
         }
 
@@ -37,7 +37,7 @@ internal static class RealityKeyFindings
                 ),
                 known.TimeUnixMs,
                 "",
-                Message.Of("rotate_and_use_key", $"Run 'nexaloak vpn key rotate', then {UseFleetKey}. All REALITY links change.")
+                Message.Of("rotate_and_use_key", $"Run {Advised.RotateKey():rotate}, then {UseFleetKey}. All REALITY links change.")
             );
         }
 
@@ -55,10 +55,7 @@ internal static class RealityKeyFindings
                     "key_groups",
                     $"A link works only on servers with the same key. One key is on {string.Join("; another on ", groups):groups}."
                 ),
-                Message.Of(
-                    "import_key",
-                    $"Import the key of your users' links with 'nexaloak vpn key import --file FILE', then {UseFleetKey}."
-                )
+                Message.Of("import_key", $"Import the key of your users' links with {Advised.ImportKey():import}, then {UseFleetKey}.")
             );
         }
     }

@@ -17,7 +17,7 @@ internal static class VpnRolloutFindings
         if (rollout.IsActive)
         {
             Message headline = Message.Of("rolling_out", $"Rolling out {VpnRevisions.DescribeCandidate(fleet):change}");
-            Message remedy = Message.Of("rollout_stuck", $"Run 'nexaloak vpn rollout cancel', and make the change again.");
+            Message remedy = Message.Of("rollout_stuck", $"Run {Advised.CancelRollout():cancel}, and make the change again.");
             yield return new Wait(headline, rollout.ProgressUnixMs, Progress(fleet), StallMs, remedy).At(view.NowUnixMs);
         }
 
@@ -80,9 +80,9 @@ internal static class VpnRolloutFindings
     public static Message Remedy(FleetData fleet) =>
         Message.Join(
             " ",
-            Message.Of("correct_change", $"Correct the change, or dismiss this with 'nexaloak vpn rollout cancel'."),
+            Message.Of("correct_change", $"Correct the change, or dismiss this with {Advised.CancelRollout():cancel}."),
             fleet.VpnRollout.IsActive || VpnRevisions.CandidateInputs(fleet).Length == 0
                 ? ""
-                : Message.Of("force_rollout", $"If the change is not at fault, run 'nexaloak vpn rollout force'.")
+                : Message.Of("force_rollout", $"If the change is not at fault, run {Advised.ForceRollout():force}.")
         );
 }

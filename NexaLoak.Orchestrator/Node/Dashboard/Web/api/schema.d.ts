@@ -361,7 +361,8 @@ export type MeshServerLink = { to: string; latencyMs: number | null; hops: Reado
 export type MeshSettings = { sendPingIntervalSeconds: number; peerAliveTimeoutSeconds: number; timeoutCheckIntervalSeconds: number;
     recalculateCoolDownSeconds: number; jitterToleranceMs: number; jitterToleranceMultiplier: number; dampingResistance: number;
     additionalCostMs: number; staticMode: boolean };
-export type Message = { text: string; code: string | null; args: { [name: string]: Message } | null; parts: ReadonlyArray<Message> | null };
+export type Message = { text: string; code: string | null; args: { [name: string]: Message } | null; parts: ReadonlyArray<Message> | null;
+    operation: string | null };
 export type MissingEngine = { server: string; name: string; error: string };
 export type NamedAddress = { name: string; address: string };
 export type Nat = { preferredRelay: string | null; preferredRelayAvailable: boolean | null; ports: ReadonlyArray<number> };

@@ -14,7 +14,7 @@ export const announcementsCard = ({ announcements }: Fleet) => card("announcemen
     button(t("Withdraw…"), () => withdraw(number, text)),
   ]), t("There are no announcements.")));
 
-const announce = () => ask({
+export const announce = () => ask({
   route: "POST /announcements",
   scope: "operate",
   title: t("New announcement"),

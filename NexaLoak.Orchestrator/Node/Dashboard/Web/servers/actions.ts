@@ -11,7 +11,7 @@ import { orderServer } from "./clouds.js";
 
 /** The buttons of a server's page. The fleet checks each action in a dry run before it is confirmed. */
 export function serverActions(fleet: Fleet, server: LiveServerStatus): Child {
-  const { id: name, state, relays, through } = server;
+  const { id: name, state, relays, through, entry, role } = server;
   const isAway = !fleet.raft.leader || connection === "lost";
   const offer = (text: string, start: (task: Common) => unknown, kind?: string) =>
     button(`${text}…`, () => start(common(text, name)), {
@@ -23,21 +23,23 @@ export function serverActions(fleet: Fleet, server: LiveServerStatus): Child {
     state === "drained" ? offer(t("Undrain"), undrain) : offer(t("Drain"), drain),
     offer(t("Restart the VPN"), restart),
     !through.length && offer(relays ? t("Stop relaying") : t("Use as a relay"), task => setRelay(task, name, !relays)),
+    (entry || role === "exit") && offer(entry ? t("Use as an exit node") : t("Use as an entry server"), task => setEntry(task, !entry)),
     button(`${t("Set the address")}…`, () => setAddresses([server])),
     offer(t("Replace"), () => orderServer(name)),
     state === "banned" ? offer(t("Clear the ban"), clearBan) : offer(t("Confirm the ban"), confirmBan),
     offer(t("Remove"), remove, "danger"),
+    offer(t("Remove as compromised"), removeSeized, "danger"),
   ];
 }
 
-const common = (action: string, name: string) => ({
+export const common = (action: string, name: string) => ({
   scope: "operate" as const,
   title: t("{action}: {name}", { action, name }),
   confirm: action,
   request: () => ({ name }),
   done: () => t("Done."),
 });
-type Common = ReturnType<typeof common>;
+export type Common = ReturnType<typeof common>;
 
 const explaining = (text: string) => () => ({ content: paragraph(text) });
 
@@ -45,7 +47,7 @@ const remainder = (count: number) => count > 0
   ? paragraph(t("DNS will list {count:# other server|# other servers}.", { count }))
   : paragraph(t("No other server is in DNS, so this address stays published until one is."), "needs-you");
 
-const drain = (task: Common) => ask({
+export const drain = (task: Common) => ask({
   ...task,
   route: "POST /servers/{name}/drain",
   preview: ({ otherPublishedServers }) => ({
@@ -53,13 +55,13 @@ const drain = (task: Common) => ask({
   }),
 });
 
-const undrain = (task: Common) =>
+export const undrain = (task: Common) =>
   ask({ ...task, route: "POST /servers/{name}/undrain", preview: explaining(t("The server returns to DNS once it is healthy.")) });
 
-const restart = (task: Common) =>
+export const restart = (task: Common) =>
   ask({ ...task, route: "POST /servers/{name}/service/restart", preview: explaining(t("Users on this server will have to reconnect.")) });
 
-const setRelay = (task: Common, server: string, isOn: boolean) => ask({
+export const setRelay = (task: Common, server: string, isOn: boolean) => ask({
   ...task,
   route: isOn ? "PUT /relay-servers/{server}" : "DELETE /relay-servers/{server}",
   request: () => ({ server }),
@@ -68,16 +70,30 @@ const setRelay = (task: Common, server: string, isOn: boolean) => ask({
     : t("Other relays take over, if there are any.")),
 });
 
-const clearBan = (task: Common) =>
+const setEntry = (task: Common, isOn: boolean) => ask({
+  ...task,
+  route: isOn ? "PUT /servers/{name}/entry" : "DELETE /servers/{name}/entry",
+  scope: "admin",
+  preview: () => ({
+    content: [
+      paragraph(isOn
+        ? t("It will only forward users, and every subscription lists it. The keys that it has held stay valid.")
+        : t("It will receive the users' credentials and the keys.")),
+      paragraph(t("Users on this server will have to reconnect.")),
+    ],
+  }),
+});
+
+export const clearBan = (task: Common) =>
   ask({ ...task, route: "POST /bans/{name}/clear", preview: explaining(t("The server returns to DNS once it is healthy.")) });
 
-const confirmBan = (task: Common) => ask({
+export const confirmBan = (task: Common) => ask({
   ...task,
   route: "POST /bans/{name}/confirm",
   preview: explaining(t("The server moves to a spare address, if one is ready. Otherwise its IPv4 address leaves DNS once another works.")),
 });
 
-const remove = (task: Common) => ask({
+export const remove = (task: Common) => ask({
   ...task,
   route: "DELETE /servers/{name}",
   danger: true,
@@ -89,8 +105,24 @@ const remove = (task: Common) => ask({
       !otherPublishedServers && paragraph(t("Without another server, all users lose access."), "needs-you"),
     ],
   }),
-  done: () => {
-    go("#servers", "replaceState");
-    return t("Done.");
-  },
+  done: removed,
 });
+
+export const removeSeized = (task: Common) => ask({
+  ...task,
+  route: "DELETE /servers/{name}",
+  danger: true,
+  request: () => ({ ...task.request(), seized: true }),
+  preview: ({ otherPublishedServers }) => ({
+    content: [
+      paragraph(t("The server is locked out at once, for good. The status then lists what to replace.")),
+      remainder(otherPublishedServers),
+    ],
+  }),
+  done: removed,
+});
+
+function removed(): string {
+  go("#servers", "replaceState");
+  return t("Done.");
+}

@@ -51,7 +51,7 @@ const spareRow = ({ server, address, state }: SpareAddress): [Child, Child] => [
   state !== "in_use" && button(`${t("Remove")}…`, () => removeSpare(server, address), { "aria-label": `${t("Remove")}… ${address}` }),
 ];
 
-const addSpare = (name: string) => ask({
+export const addSpare = (name: string) => ask({
   route: "PUT /servers/{name}/spare-addresses/{address}",
   scope: "operate",
   title: t("{action}: {name}", { action: t("Add a spare address"), name }),

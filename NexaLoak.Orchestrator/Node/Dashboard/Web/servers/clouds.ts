@@ -132,7 +132,7 @@ const removeAccount = (name: string) => ask({
 const editConfig = () =>
   ask({ ...configText(example), route: "PUT /clouds/config", scope: "operate", title: t("Cloud accounts"), preview });
 
-const resume = () => ask({
+export const resume = () => ask({
   route: "POST /clouds/resume",
   scope: "operate",
   title: t("Resume ordering at all providers?"),

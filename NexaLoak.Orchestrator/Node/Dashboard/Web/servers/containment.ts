@@ -79,7 +79,7 @@ const decide = (action: Decision, name?: string) => ask({
   request: values => ({ name: name ?? values.text("name"), action }),
 });
 
-const configure = ({ enabled, addressesPerDay, usersPerServer, allowDomain }: Containment) => ask({
+export const configure = ({ enabled, addressesPerDay, usersPerServer, allowDomain }: Containment) => ask({
   route: "PATCH /containment",
   scope: "operate",
   title: t("Leak containment"),

@@ -22,7 +22,7 @@ const probeRow = ({ name, network, country, lastSeenAt }: Probe): [Child, Child]
   button(t("Revoke…"), () => revokeProbe(name), { "aria-label": `${t("Revoke…")} ${name}` }),
 ];
 
-const revokeProbe = (name: string) => ask({
+export const revokeProbe = (name: string) => ask({
   route: "DELETE /probes/{name}",
   scope: "operate",
   title: t("{action}: {name}", { action: t("Revoke"), name }),
@@ -40,7 +40,7 @@ const describe = ({ name, networks, error, warning }: Observer): Child => [
   remarks([warning], "handled"),
 ];
 
-const addProbe = () => ask({
+export const addProbe = () => ask({
   route: "POST /probes",
   scope: "operate",
   title: t("Add a probe"),
@@ -64,4 +64,5 @@ const preview = ({ observers }: ObserverConfig): Preview => ({
   content: [facts([[t("Observers"), observers.join(", ") || t("none")]]), hint(t("Outside services learn your servers' addresses."))],
 });
 
-const editConfig = () => ask({ ...configText(example), route: "PUT /observer-config", scope: "operate", title: t("Observers"), preview });
+export const editConfig = () =>
+  ask({ ...configText(example), route: "PUT /observer-config", scope: "operate", title: t("Observers"), preview });

@@ -1,7 +1,7 @@
 import type { Fleet } from "../api/live.js";
 import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
-import { field } from "../ui/fields.js";
+import { checkbox, field } from "../ui/fields.js";
 import { clock } from "../ui/format.js";
 import { ask } from "../ui/task.js";
 import { button, card, columns, copyable, hint, pageHeader, paragraph } from "../ui/widgets.js";
@@ -29,16 +29,19 @@ function votes({ raft: { leader, voters, answering, needed } }: Fleet): HTMLElem
     !leader && ` · ${t("{count} needed", { count: needed })}`);
 }
 
-export const addOwnServer = () => ask({
+export const addOwnServer = () => inviteServer(false);
+
+export const inviteServer = (isEntry: boolean) => ask({
   route: "POST /join-tokens",
   scope: "admin",
   title: t("Add your own server"),
   content: [
     paragraph(t("You need an empty server with Debian or Ubuntu, and its root console.")),
     field(t("Name"), "name", { hint: t("Optional") }),
+    checkbox(t("Use as an entry server"), "entry", { checked: isEntry }),
   ],
   confirm: t("Create the command"),
-  request: values => ({ name: values.optional("name") }),
+  request: values => ({ name: values.optional("name"), entry: values.isChecked("entry") }),
   done: ({ command, expiresAt }) => ({
     title: t("Paste this line on the server, as root"),
     content: [

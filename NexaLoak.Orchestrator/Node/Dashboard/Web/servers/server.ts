@@ -62,7 +62,7 @@ function serverFacts(server: LiveServerStatus): Child {
   ];
 }
 
-async function showLog(name: string): Promise<void> {
+export async function showLog(name: string): Promise<void> {
   if (!may("operate")) return askForToken(t("This action needs a login with the scope {scope}.", { scope: "operate" }));
   const lines = await call("GET /servers/{name}/log", { name }).then(log => log.lines, (error: unknown) => [messageOf(error)]);
   shownLog = { server: name, lines };

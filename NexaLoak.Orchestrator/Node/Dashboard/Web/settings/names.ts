@@ -35,14 +35,14 @@ const certificate = ({ expiresAt, renewedBy, renewalError }: DomainCertificate):
 
 const preview = ({ impact, warnings }: DnsName) => impactPreview(impact, remarks(warnings));
 
-const serve = (name?: string) => ask({
+export const serve = (name?: string, isPrimary = Boolean(name)) => ask({
   route: "PUT /dns/names/{name}",
   scope: "admin",
   title: t("Domain names"),
   content: [
     paragraph(t("A standby name keeps users connected if the primary name is blocked. Existing names keep working.")),
     field(t("Name"), "name", { value: name, required: true, placeholder: "vpn.example.org" }),
-    checkbox(t("Give this name to users from now on"), "primary", { checked: Boolean(name) }),
+    checkbox(t("Give this name to users from now on"), "primary", { checked: isPrimary }),
   ],
   confirm: t("Save"),
   request: (values, previewed) => ({ name: values.text("name"), primary: values.isChecked("primary"), ...forceFor(previewed?.impact) }),

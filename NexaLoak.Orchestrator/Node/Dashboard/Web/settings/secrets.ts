@@ -10,7 +10,7 @@ export const secretsCard = () => card("secrets", t("Secrets"), button(t("Cloudfl
   loaded(load("GET /secrets", {}), ({ items }) =>
     details(t("Details"), facts(items.map(({ name, updatedAt }) => [code(name), utcDay(updatedAt)])))));
 
-const setCloudflareToken = () => ask({
+export const setCloudflareToken = () => ask({
   route: "PUT /secrets/{name}",
   scope: "admin",
   title: t("Replace the Cloudflare token"),

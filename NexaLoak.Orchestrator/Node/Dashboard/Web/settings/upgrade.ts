@@ -32,7 +32,7 @@ const progress = ({ state, version, currentServer, pendingServers, outdatedServe
   (state === "awaiting_finish" || state === "failed") && actions(button(t("Finish…"), finish)),
 ];
 
-const start = () => ask({
+export const start = () => ask({
   route: "POST /upgrade",
   scope: "admin",
   title: t("Upgrade"),
@@ -50,7 +50,7 @@ const start = () => ask({
   done: () => t("Saved. The rollout has started."),
 });
 
-const finish = () => ask({
+export const finish = () => ask({
   route: "POST /upgrade/finish",
   scope: "admin",
   title: t("Finish the upgrade?"),

@@ -1,7 +1,6 @@
+import { withControls } from "../advice/controls.js";
 import { connection, fleet, type Fleet } from "../api/live.js";
 import type { LiveVerdictStatus } from "../api/schema.js";
-import { withServerLinks } from "../servers/state.js";
-import { translated } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { byId, type Child, make } from "../ui/dom.js";
 import { moment } from "../ui/format.js";
@@ -29,7 +28,7 @@ export function verdict(live: Fleet, isOverview: boolean): HTMLElement {
   }
   const { level, since } = live.verdict;
   const text = (problem: LiveVerdictStatus, part: "headline" | "doing" | "you") =>
-    withServerLinks(live, problem.messages ? translated(problem.messages[part]) : problem[part]);
+    problem.messages ? withControls(live, problem.messages[part]) : problem[part];
   const adviceFor = (problem: LiveVerdictStatus) => advice(text(problem, "doing"), text(problem, "you"));
   return banner(level, text(live.verdict, "headline"), level === "well" ? null : since,
     (isOverview || level !== "well") && adviceFor(live.verdict),

@@ -2,7 +2,7 @@ import type { RequestOf } from "../api/client.js";
 import type { BulkUsers } from "../api/schema.js";
 import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
-import { dropdown, type Values } from "../ui/fields.js";
+import { dropdown, numberField, type Values } from "../ui/fields.js";
 import { forceFor, impactText } from "../ui/impact.js";
 import { ask, type Preview } from "../ui/task.js";
 import { facts, isolated, paragraph } from "../ui/widgets.js";
@@ -10,7 +10,7 @@ import { changedSettings, extension, extensionFields, extensionRules, settingFie
 import { currentFilter, selectedNames } from "./filter.js";
 
 type Change = RequestOf<"POST /user-changes">;
-type Kind = Exclude<Change["action"], "renew">;
+type Kind = Change["action"];
 
 interface Action {
   verb: string;
@@ -20,12 +20,22 @@ interface Action {
   read?: (values: Values) => Partial<Change>;
 }
 
+const graceField = (value = "0") => numberField(t("Days to keep the old links"), "graceDays", { value, required: true });
+const grace = (values: Values) => ({ graceDays: values.integer("graceDays") });
+
 const kinds: Record<Kind, Action> = {
   extend: { verb: t("Extend"), text: extensionRules, fields: extensionFields, read: extension },
   edit: { verb: t("Edit"), text: t("Fields that you leave empty keep their values."), fields: settingFields, read: changedSettings },
   enable: { verb: t("Enable"), text: t("The same links work again, within the account's expiry and quota.") },
   disable: { verb: t("Disable"), text: t("They are disconnected, and cannot connect until you enable them."), danger: true },
   reset: { verb: t("Reset usage"), text: t("Their usage returns to zero. This cannot be undone."), danger: true },
+  renew: {
+    verb: t("Replace links"),
+    text: t("After a leak, revoke the old links at once. An old subscription that you keep gives the new links to anyone who has it."),
+    danger: true,
+    fields: graceField,
+    read: grace,
+  },
   delete: { verb: t("Remove"), text: t("They are disconnected, and their links stop working. This cannot be undone."), danger: true },
 };
 const shortening: Action = { verb: t("Shorten"), text: t("Accounts with less time left expire."), danger: true };
@@ -41,12 +51,19 @@ export function changeUsers(): void {
   const variable = make("div", {}, fieldsOf(kinds.extend));
   const chooser = dropdown(t("Action"), "kind", Object.fromEntries(Object.entries(kinds).map(([kind, { verb }]) => [kind, verb])));
   chooser.oninput = ({ target }) => variable.replaceChildren(fieldsOf(kinds[(target as HTMLSelectElement).value as Kind]));
+  askToChange(title, target, [chooser, variable]);
+}
 
+/** Replaces the links that a compromised server held. */
+export const replaceExposedLinks = (graceDays?: string) => askToChange(kinds.renew.verb, { exposed: true },
+  [make("input", { type: "hidden", name: "kind", value: "renew" }), graceField(graceDays)]);
+
+function askToChange(title: string, target: Partial<Change>, content: Child): void {
   ask({
     route: "POST /user-changes",
     scope: "users",
     title,
-    content: [chooser, variable],
+    content,
     confirm: t("Apply"),
     request: (values, previewed) => ({
       action: kindOf(values),
@@ -84,6 +101,7 @@ function preview({ action, changed, matched, names, impact }: BulkUsers, values:
         [t("Devices"), change.maxDevices],
         [t("Groups"), typed(change.groups?.join(", "))],
         [t("Note"), typed(change.note)],
+        [t("Days to keep the old links"), change.graceDays],
         [t("No effect on"), matched > changed && t("{count:# user|# users}", { count: matched - changed })],
       ]),
       make("ul", { class: "names" }, names.map(name => make("li", {}, isolated(name))),

@@ -56,7 +56,7 @@ export const applyPreset = () => ask({
   done: ({ template }) => started(template),
 });
 
-const editText = (opened?: VpnTemplate) => ask({
+export const editText = (opened?: VpnTemplate) => ask({
   route: "PUT /vpn/template",
   scope: "admin",
   title: t("Edit the VPN config"),

@@ -37,7 +37,7 @@ const install = () => ask({
   done: () => started({ changed: true }),
 });
 
-const rotateKey = () => ask({
+export const rotateKey = () => ask({
   route: "POST /vpn/key/rotate",
   scope: "admin",
   title: t("Replace the REALITY key?"),

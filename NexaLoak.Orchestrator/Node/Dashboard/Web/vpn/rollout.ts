@@ -30,7 +30,7 @@ function progress({ change, progress, rolledBack, cause, unreachedServers }: Vpn
   ];
 }
 
-const rollBack = () => ask({
+export const rollBack = () => ask({
   route: "POST /vpn/rollback",
   scope: "admin",
   title: t("Return to the previous config?"),
@@ -40,7 +40,7 @@ const rollBack = () => ask({
   done: started,
 });
 
-const discard = () => ask({
+export const discard = () => ask({
   route: "POST /vpn/rollout/cancel",
   scope: "admin",
   title: t("Discard the change?"),
@@ -52,7 +52,7 @@ const discard = () => ask({
   request: () => ({}),
 });
 
-const force = () => ask({
+export const force = () => ask({
   route: "POST /vpn/rollout/force",
   scope: "admin",
   title: t("Apply the change without checks?"),

@@ -48,8 +48,8 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
             throw new OperatorException(
                 Message.Of(
                     "command_inactive",
-                    $"This command is not active in the fleet yet. The servers must agree on it: run the same version on all of them, "
-                        + $"with a leader, and after an upgrade run 'nexaloak upgrade finish'."
+                    $"This command is not active in the fleet yet. The servers must agree on it: run the same version on all of them, with "
+                        + $"a leader, and after an upgrade run {Advised.FinishUpgrade():finish}."
                 )
             )
             {

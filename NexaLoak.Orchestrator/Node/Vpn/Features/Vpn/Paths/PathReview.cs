@@ -91,13 +91,13 @@ internal static class PathReview
     {
         if (suspects.Any(rule => rule.Name.Length > 0))
         {
-            yield return Message.Of("add_standby_name", $"Add a standby name with 'nexaloak dns add'.");
+            yield return Message.Of("add_standby_name", $"Add a standby name with {Advised.AddName():add}.");
         }
 
         yield return Message.Of(
             "send_reserve_link",
-            $"If a new user cannot open the subscription URL, first send that reserve's link from 'nexaloak users show NAME'. "
-                + $"If users choose the reserve themselves, remove its \"reserve\" setting."
+            $"If a new user cannot open the subscription URL, first send that reserve's link from {Advised.ShowUser():show}. If users "
+                + $"choose the reserve themselves, remove its \"reserve\" setting."
         );
     }
 
