@@ -23,6 +23,9 @@ internal sealed class VpnClient : IDisposable
         _engine = world.Start("env", $"SSL_CERT_FILE={Authority}", program, "-config", config);
     }
 
+    /// <summary>The port of its SOCKS proxy, on the world's loopback.</summary>
+    public int Port => _port;
+
     public bool UsesReality { get; private init; }
 
     /// <summary>Connects by the subscription's first link, or waits until it has a link to the given address and port.</summary>

@@ -26,7 +26,7 @@ internal sealed class Browser : IAsyncDisposable
     public IReadOnlyList<string> Requests => _requests;
 
     /// <summary>Starts a browser; ignores the test where none is installed.</summary>
-    public static async Task<Browser> StartAsync()
+    public static async Task<Browser> StartAsync(params string[] options)
     {
         string? program = Names.Select(Prerequisites.Find).FirstOrDefault(path => path is not null);
         Prerequisites.Require(program is not null, "chromium");
@@ -38,7 +38,7 @@ internal sealed class Browser : IAsyncDisposable
             "--headless", "--hide-scrollbars", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
             "--host-resolver-rules=MAP *.example.com 127.0.0.1", "--accept-lang=en",
             "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", $"--user-data-dir={profile}",
-            .. root, "about:blank"]);
+            .. root, .. options, "about:blank"]);
         var browser = new Browser(run, profile);
         try
         {
