@@ -62,6 +62,27 @@ internal sealed record Message(
             }
         }
 
-        public Message Build(string code) => new(_text.ToString(), code, _args);
+        public Message Build(string code)
+        {
+            if (ReleasedArgumentOf(code) is { } name)
+            {
+                IEnumerable<Message> inputs = _args.Values.Where(one => one.Operation is not null).SelectMany(one => one.Args!.Values);
+                _args.TryAdd(name, inputs.FirstOrDefault(input => input.Text.Length > 0, ""));
+            }
+
+            return new(_text.ToString(), code, _args);
+        }
+
+        // Clients with translations of their own still read these, which ours have only inside an advised command.
+        private static string? ReleasedArgumentOf(string code) =>
+            code switch
+            {
+                "ask_user_to_test" or "check_probe" or "keep_or_delete" or "test_from_inside" => "name",
+                "cancel_removal" or "delete_unless_used" or "join_under_other_name" or "remove_if_foreign" or "remove_now" => "server",
+                "replace_instead" or "see_log" or "then_forget" or "undrain_working" => "server",
+                "choose_engine" => "engine",
+                "remove_country_name" => "country",
+                _ => null,
+            };
     }
 }

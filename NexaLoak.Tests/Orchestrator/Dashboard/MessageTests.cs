@@ -58,6 +58,10 @@ internal sealed partial class MessageTests
     }
 
     [Test]
+    public void A_name_inside_an_advised_command_stays_an_argument() =>
+        Assert.That(Message.Of("see_log", $"See {Advised.ShowLog("n2"):show}.").Args!["server"].Text, Is.EqualTo("n2"));
+
+    [Test]
     [Slow]
     [Platform("Linux")]
     public async Task The_verdict_a_refusal_of_the_state_machine_and_mistakes_in_forms_carry_codes()
