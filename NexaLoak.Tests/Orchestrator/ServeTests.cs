@@ -153,6 +153,6 @@ public sealed class ServeTests
         ProgramResult result = await ProgramRun.RunAsync(command, "--help");
 
         Assert.That(result.ExitCode, Is.Zero);
-        Assert.That(result.Text, Does.Contain($"nexaloak {command} [options]"));
+        Assert.That(result.Text, Does.Match($@"nexaloak {command} (\[command] )?\[options]"));
     }
 }

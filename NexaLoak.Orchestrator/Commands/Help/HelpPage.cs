@@ -57,23 +57,24 @@ internal sealed class HelpPage : SynchronousCommandLineAction
 
     private string CommandPage(ParseResult parsed)
     {
+        Command command = parsed.CommandResult.Command;
         InvocationConfiguration configuration = parsed.InvocationConfiguration;
         TextWriter output = configuration.Output;
         using var standard = new StringWriter();
         configuration.Output = standard;
 
-        // The parser cannot hide an option's alias.
-        (Option Option, string Name)[] released =
-        [
-            .. parsed.CommandResult.Command.Options.SelectMany(ReleasedSpellings.Of, (option, name) => (option, name)),
-        ];
+        // The parser cannot hide an option's alias, and prints nothing for a hidden command.
+        (Option Option, string Name)[] released = [.. command.Options.SelectMany(ReleasedSpellings.Of, (option, name) => (option, name))];
         Array.ForEach(released, alias => alias.Option.Aliases.Remove(alias.Name));
+        bool isHidden = command.Hidden;
+        command.Hidden = false;
         _standard.Invoke(parsed);
+        command.Hidden = isHidden;
         Array.ForEach(released, alias => alias.Option.Aliases.Add(alias.Name));
         configuration.Output = output;
 
         string page = standard.ToString().ReplaceLineEndings("\n").TrimEnd() + "\n";
-        string examples = string.Concat(HelpExamples.Of(parsed.CommandResult.Command).Select(example => $"  {example}\n"));
+        string examples = string.Concat(HelpExamples.Of(command).Select(example => $"  {example}\n"));
         int commands = page.IndexOf(CommandsHeading, StringComparison.Ordinal);
         return examples.Length == 0 ? page : page.Insert(commands < 0 ? page.Length : commands, $"\nExamples:\n{examples}");
     }
