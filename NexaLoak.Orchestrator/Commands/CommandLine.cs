@@ -121,7 +121,14 @@ internal static class CommandLine
         SiteCommand.Build(),
     };
 
-    private static void Report(string message) => WriteError($"nexaloak: {message}");
+    // Only the items of a list get lines of their own.
+    private static void Report(string message)
+    {
+        foreach ((int index, string part) in message.Split("\n  - ").Index())
+        {
+            WriteError(index == 0 ? $"nexaloak: {part}" : $"  - {part}");
+        }
+    }
 
     private static void WriteError(string text) =>
         Console.Error.WriteLine((Journal.HasErrors ? Journal.Prefix(LogLevel.Error) : "") + text.ReplaceLineEndings(" "));
