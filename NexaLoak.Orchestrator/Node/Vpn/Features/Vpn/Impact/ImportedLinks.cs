@@ -11,9 +11,10 @@ internal sealed class ImportedLinks(FleetData fleet)
 {
     private static readonly ConditionalWeakTable<object, Dictionary<ulong, string>> Indexes = [];
 
+    private Dictionary<ulong, string> Keys => field ??= Indexes.GetValue(fleet.ImportBaselines, _ => Index());
+
     /// <summary>A text that is the same for users with the same links; empty for a user who holds no link of a panel.</summary>
-    public string KeyOf(FleetUser user) =>
-        user.LastId.Length > 0 ? "" : Indexes.GetValue(fleet.ImportBaselines, _ => Index()).GetValueOrDefault(user.Number, "");
+    public string KeyOf(FleetUser user) => user.LastId.Length > 0 ? "" : Keys.GetValueOrDefault(user.Number, "");
 
     /// <summary>Those of a user's links that the panel's file described.</summary>
     public PanelLinkRecord[] Of(FleetUser user) =>
