@@ -66,7 +66,7 @@ public sealed class IdempotencyTests
         Assert.That((await _voters[2].V2Async("POST", "users/bert/rotate-links", Rotation, "rotation")).Body, Is.EqualTo(first.Body));
         Assert.That(
             _fleet.State.Access.Audit.Select(entry => entry.Action),
-            Has.Some.StartWith("tokens/test").And.None.StartWith("rotate")
+            Has.Some.StartWith("createToken (name=test").And.None.StartWith("rotate")
         );
     }
 

@@ -80,7 +80,7 @@ internal sealed class UpgradeFinishTests
     public void Without_a_leader_the_operator_is_told_to_repeat_the_finish()
     {
         _log.Leader = null;
-        AssertRefused("no leader", "try again when it has a leader.");
+        AssertRefused("no leader", "try again later or on another voter.");
     }
 
     [Test]

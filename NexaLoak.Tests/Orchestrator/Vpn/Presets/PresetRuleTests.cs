@@ -6,6 +6,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Tests.Orchestrator.Secrets;
@@ -38,7 +39,10 @@ public sealed class PresetRuleTests
         string pem = TestCertificates.Create(TestCertificates.Domain);
         Engine engine =
             name == "xray" ? new(program, EngineKind.Xray, new Version(26, 5)) : new(program, EngineKind.V2Ray, new Version(4, 34));
-        await using ChildProcess process = await launcher.StartAsync("engine", engine.Run(WriteConfig(folder.Path, pem, port, target)));
+        await using ChildProcess process = await launcher.StartAsync(
+            "engine",
+            engine.Run(WriteConfig(folder.Path, pem, port, target, engine.Kind))
+        );
         await Eventually.Holds(
             () => process.LastLines.Any(line => line.EndsWith(" started", StringComparison.Ordinal)),
             "the engine starts"
@@ -54,7 +58,7 @@ public sealed class PresetRuleTests
         await Assert.ThatAsync(() => serving, Throws.InstanceOf<OperationCanceledException>());
     }
 
-    private static string WriteConfig(string folder, string pem, int port, TcpListener target)
+    private static string WriteConfig(string folder, string pem, int port, TcpListener target, EngineKind kind)
     {
         string certificate = Path.Combine(folder, "tls.pem");
         File.WriteAllText(certificate, pem);
@@ -63,6 +67,7 @@ public sealed class PresetRuleTests
         Placeholders.Fill(root, name => name == "tls" ? certificate
             : name == "user" ? V2Ray.User
             : $"{port}");
+        Sniffing.Adapt(root, kind);
         root["inbounds"]![0]!["listen"] = "127.0.0.1";
         root["outbounds"]![0]!["settings"] = JsonNode.Parse(
             $$"""{ "redirect": "{{target.LocalEndpoint}}", "finalRules": [{ "action": "allow" }] }"""
