@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Features.Edge;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak node edge</c>: what passes through a front door.</summary>
+/// <summary><c>nexaloak node edge</c>: the edge proxy's connections.</summary>
 internal static class EdgeCommand
 {
     public static Command Build()

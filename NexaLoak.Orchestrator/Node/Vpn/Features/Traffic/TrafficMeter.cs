@@ -67,7 +67,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
     /// <summary>Reads an engine for the last time, and ends it before that is saved: what passed while the disk takes its time would count for nobody.</summary>
     /// <param name="engine">Ends the engine.</param>
-    /// <param name="closeConnections">Ends its connections, and tells whether there were any. Only then does Xray count a spliced one.</param>
+    /// <param name="closeConnections">Ends its connections, so that Xray counts spliced ones. False for none.</param>
     public Task EndAsync(IAsyncDisposable engine, Func<bool>? closeConnections = null) =>
         ReadAsync(engine, closeConnections, CancellationToken.None);
 

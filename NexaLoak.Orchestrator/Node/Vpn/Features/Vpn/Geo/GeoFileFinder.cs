@@ -67,7 +67,7 @@ internal sealed class GeoFileFinder(VpnSettings settings, VpnSite site, EngineFi
         return found;
     }
 
-    // Such a file is updated together with the engine, by the fleet or by whoever installs the engine on each server.
+    // Such a file is updated together with the engine, by the fleet or by the operator.
     private static bool ComesWithEngine(string name, Engine engine, FleetData fleet) =>
         GeoNames.IsStandard(name)
         && Locate(fleet.Engine.Distributes(engine.Name) ? [Path.GetDirectoryName(engine.Program)!] : engine.AssetFolders, name) is not null;
