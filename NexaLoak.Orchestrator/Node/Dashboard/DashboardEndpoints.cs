@@ -46,13 +46,9 @@ internal static class DashboardEndpoints
         IHeaderDictionary headers = context.Response.Headers;
         headers.ContentSecurityPolicy = resource == Page ? Policy : PartPolicy;
         headers.XContentTypeOptions = "nosniff";
+        headers["Referrer-Policy"] = "no-referrer";
         headers.CacheControl = "no-cache";
         headers.Vary = HeaderNames.AcceptEncoding;
-        if (resource == Page)
-        {
-            headers["Referrer-Policy"] = "no-referrer";
-        }
-
         if (acceptsGzip)
         {
             headers.ContentEncoding = "gzip";

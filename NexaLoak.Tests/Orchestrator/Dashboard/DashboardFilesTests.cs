@@ -39,7 +39,7 @@ public sealed partial class DashboardFilesTests
 
     [Test]
     [Slow]
-    public async Task All_files_together_take_less_than_200_KB_and_are_sent_only_once()
+    public async Task A_browser_loads_less_than_200_KB_and_each_file_only_once([Values("ru", "fa", "zh")] string language)
     {
         await using SmallNode node = await SmallNode.StartAsync(new FakeLog());
         await using var proxy = new MeteredProxy(node.Address);
@@ -49,6 +49,7 @@ public sealed partial class DashboardFilesTests
         [
             .. from name in typeof(DashboardEndpoints).Assembly.GetManifestResourceNames()
             where name.StartsWith("Dashboard/", StringComparison.Ordinal)
+            where !name.StartsWith("Dashboard/messages/", StringComparison.Ordinal) || name == $"Dashboard/messages/{language}.json"
             select name == "Dashboard/page.html" ? "/" : $"/d{name[1..]}",
         ];
 

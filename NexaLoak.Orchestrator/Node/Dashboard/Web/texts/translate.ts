@@ -1,4 +1,9 @@
-import { common, overview, servers, settings, users, vpn } from "./catalogs.js";
+import { common } from "./common.js";
+import { overview } from "./overview.js";
+import { servers } from "./servers.js";
+import { settings } from "./settings.js";
+import { users } from "./users.js";
+import { vpn } from "./vpn.js";
 
 /** Each English text with its translations. `{name}` is an argument, and `{count:# day|# days}` has the language's plural forms. */
 export type Catalog = Record<string, [russian: string, persian: string, chinese: string]>;
