@@ -23,7 +23,7 @@ internal static class AlertCommands
     {
         if (mute.Server.Length > 0 && !fleet.Nodes.ContainsKey(mute.Server))
         {
-            return Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(mute.Server)}. 'nexaloak status' lists all.");
+            return Transition.NotFound(fleet, ServerNameError.Explain(fleet, mute.Server));
         }
 
         ImmutableSortedDictionary<string, long> going = fleet.Alerts.Mutes.RemoveRange(

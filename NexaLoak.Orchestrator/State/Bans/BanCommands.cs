@@ -148,7 +148,7 @@ internal static class BanCommands
     {
         if (!fleet.Nodes.TryGetValue(settle.Name, out FleetNode? node))
         {
-            return Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(settle.Name)}. 'nexaloak status' lists all.");
+            return Transition.NotFound(fleet, ServerNameError.Explain(fleet, settle.Name));
         }
 
         FleetData told = fleet with

@@ -12,7 +12,7 @@ internal static class SpareAddressCommands
     {
         if (!fleet.Nodes.TryGetValue(set.Server, out FleetNode? node))
         {
-            return Transition.NotFound(fleet, Message.Of("no_server", $"The fleet has no server {FleetRules.ToText(set.Server):server}."));
+            return Transition.NotFound(fleet, ServerNameError.Explain(fleet, set.Server));
         }
 
         if (

@@ -64,8 +64,7 @@ internal static class ServiceCommands
     {
         if (!fleet.Nodes.ContainsKey(steer.Name))
         {
-            return Transition.NotFound(fleet,
-                Message.Of("no_server", $"The fleet has no server {FleetRules.ToText(steer.Name):server}. 'nexaloak status' lists all."));
+            return Transition.NotFound(fleet, ServerNameError.Explain(fleet, steer.Name));
         }
 
         ServiceVerdict known = fleet.Services.GetValueOrDefault(steer.Name, ServiceVerdict.None);

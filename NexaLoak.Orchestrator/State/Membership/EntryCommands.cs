@@ -8,8 +8,7 @@ namespace NexaLoak.Orchestrator.Fleet.Membership;
 internal static class EntryCommands
 {
     public static Transition Set(FleetData fleet, SetEntry set) =>
-        !fleet.Nodes.TryGetValue(set.Name, out FleetNode? node)
-            ? Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(set.Name)}. 'nexaloak status' lists all.")
+        !fleet.Nodes.TryGetValue(set.Name, out FleetNode? node) ? Transition.NotFound(fleet, ServerNameError.Explain(fleet, set.Name))
         : node.IsEntry == set.IsEntry ? Transition.Accepted(fleet)
         : WhyNot(fleet, node) is { } refusal ? Transition.Refused(fleet, refusal)
         : Transition.Accepted(

@@ -141,6 +141,5 @@ internal static class LeaveCommands
     }
 
     private static Transition Unknown(FleetData fleet, string name) =>
-        Transition.NotFound(fleet,
-            Message.Of("no_server", $"The fleet has no server {FleetRules.ToText(name):server}. 'nexaloak status' lists all."));
+        Transition.NotFound(fleet, ServerNameError.Explain(fleet, name));
 }

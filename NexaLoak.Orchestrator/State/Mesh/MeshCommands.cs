@@ -118,5 +118,5 @@ internal static class MeshCommands
 
     private static Transition TooLong(FleetData fleet) => Transition.Invalid(fleet, "Costs and latencies must be at most 100000 ms.");
 
-    private static Transition Unknown(FleetData fleet, string name) => Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists all.");
+    private static Transition Unknown(FleetData fleet, string name) => Transition.NotFound(fleet, ServerNameError.Explain(fleet, name));
 }

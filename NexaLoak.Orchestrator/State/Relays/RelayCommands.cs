@@ -11,7 +11,8 @@ internal static class RelayCommands
 
     /// <summary>An operator has a server lead others' users on, or no longer.</summary>
     public static Transition Offer(FleetData fleet, OfferRelaying offer) =>
-        !fleet.Nodes.TryGetValue(offer.Name, out FleetNode? node) ? Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(offer.Name)}. 'nexaloak status' lists all.")
+        !fleet.Nodes.TryGetValue(offer.Name, out FleetNode? node)
+            ? Transition.NotFound(fleet, ServerNameError.Explain(fleet, offer.Name))
         : node.IsEntry && !offer.IsOver ? Transition.Refused(fleet, $"{node.Name} is an entry server, which already forwards to all exits.")
         : node.IsBehindNat && !offer.IsOver
             ? Transition.Refused(fleet, $"{node.Name} is behind NAT, so it cannot be a relay. Choose a server with a public address.")
@@ -46,7 +47,7 @@ internal static class RelayCommands
     /// <summary>An operator takes that back. Relays to it end, for they lead to another address.</summary>
     public static Transition Reveal(FleetData fleet, ReachDirectly direct, CommandOrigin origin)
     {
-        string? refusal = !fleet.Nodes.TryGetValue(direct.Name, out FleetNode? node) ? $"The fleet has no server {FleetRules.ToText(direct.Name)}. 'nexaloak status' lists all."
+        string? refusal = !fleet.Nodes.TryGetValue(direct.Name, out FleetNode? node) ? ServerNameError.Explain(fleet, direct.Name).Text
             : !node.IsBehindNat ? $"{node.Name} is not behind NAT: users reach it at {node.Address}."
             : !FleetRules.IsAddress(direct.Address) ? $"The address of {node.Name} is not an IPv4 address, such as 203.0.113.7."
             : fleet.NodeByAddress(direct.Address) is { } neighbour && neighbour != node ? $"{direct.Address} is the address of {neighbour.Name}."

@@ -39,6 +39,7 @@ public sealed class SpeedTests
             async () => (await fleet.RunAsync(3, "speed")).Output.Any(line => line.StartsWith("n2  ", StringComparison.Ordinal))
                 && !(await fleet.RunAsync(3, "users", "list")).Output.Any(line => line.Contains("speed test", StringComparison.Ordinal)),
             "all servers know the result, and that the user is gone");
+        Assert.That((await fleet.RunAsync(1, "servers", "logs", "N1")).Errors, Has.Some.Contains("Did you mean n1?"));
         Assert.That((await fleet.RunAsync(1, "speed", "n9")).Errors, Has.Some.Contains("The fleet has no server n9"));
     }
 

@@ -129,6 +129,5 @@ internal static class MeshMapping
     private static string NameOrAny(FleetData fleet, ulong raftId) => raftId == 0 ? MeshService.Any : NameOf(fleet, raftId);
 
     private static ulong IdOf(FleetData fleet, string name) =>
-        fleet.Nodes.GetValueOrDefault(name)?.RaftId
-        ?? throw OperatorException.NotFound($"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists the servers.");
+        fleet.Nodes.GetValueOrDefault(name)?.RaftId ?? throw OperatorException.NotFound(ServerNameError.Explain(fleet, name));
 }

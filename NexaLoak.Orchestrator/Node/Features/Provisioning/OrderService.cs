@@ -48,9 +48,7 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         (FleetData fleet, string replaces, string? region) = (requests.Fleet, request.Replaces ?? "", request.Region);
         if (replaces.Length > 0 && !fleet.Nodes.ContainsKey(replaces))
         {
-            throw OperatorException.NotFound(
-                $"The fleet has no server {FleetRules.ToText(replaces)}. 'nexaloak status' lists the servers."
-            );
+            throw OperatorException.NotFound(ServerNameError.Explain(fleet, replaces));
         }
 
         ICloud[] clouds =

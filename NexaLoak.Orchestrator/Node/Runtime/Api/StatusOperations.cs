@@ -1,6 +1,7 @@
 using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Api;
@@ -43,12 +44,7 @@ internal static class StatusOperations
         (request, context) =>
             ToResponse(
                 ServersOf(context).FirstOrDefault(server => server.Id == request.Name)
-                    ?? throw OperatorException.NotFound(
-                        Message.Of(
-                            "no_server",
-                            $"The fleet has no server {RequestBinder.Quote(request.Name):server}. 'nexaloak status' lists all."
-                        )
-                    )
+                    ?? throw OperatorException.NotFound(ServerNameError.Explain(context.Fleet, request.Name))
             )
     )
     {

@@ -28,7 +28,7 @@ internal static class AddressCommands
         {
             Transition stored = fleet.Nodes.TryGetValue(server.Name, out FleetNode? node)
                 ? Store(next, node, new AddressRequest(server.Address, origin.TimeUnixMs, IsOwn: false))
-                : Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(server.Name)}. 'nexaloak status' lists all.");
+                : Transition.NotFound(fleet, ServerNameError.Explain(fleet, server.Name));
             if (!stored.Reply.Accepted)
             {
                 return stored with { Fleet = fleet };

@@ -23,8 +23,7 @@ internal sealed class LogService(RecentLog own, NodeDescription self, FleetState
         }
 
         FleetNode node = fleet.Nodes.GetValueOrDefault(server)
-            ?? throw OperatorException.NotFound(
-                $"The fleet has no server {FleetRules.ToText(server)}. 'nexaloak status' lists the servers.");
+            ?? throw OperatorException.NotFound(ServerNameError.Explain(fleet, server));
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Patience);
         try

@@ -36,8 +36,7 @@ internal sealed class SpeedTester(
     public async Task<SpeedTest> RunAsync(string server, Uri? place, CancellationToken cancellationToken)
     {
         FleetNode node = requests.Fleet.Nodes.GetValueOrDefault(server)
-            ?? throw OperatorException.NotFound(
-                $"The fleet has no server {FleetRules.ToText(server)}. 'nexaloak status' lists the servers.");
+            ?? throw OperatorException.NotFound(ServerNameError.Explain(requests.Fleet, server));
         if (requests.Fleet.Users.Users.GetValueOrDefault(User) is { } last)
         {
             if (last.Note != Purpose)
