@@ -21,7 +21,10 @@ internal static class Suggestions
         (["enable", "on", "unblock", "unban", "resume"], ["enable", "start", "undrain", "clear"]),
         (["disable", "off", "stop", "suspend", "pause"], ["disable", "stop", "drain"]),
         (["block"], ["disable", "set"]),
-        (["reset-traffic", "reset-usage"], ["reset"]),
+        (["renew", "prolong", "topup"], ["extend"]),
+        (["silence", "snooze"], ["mute"]),
+        (["reboot", "reload"], ["restart", "vpn restart"]),
+        (["maintenance", "cordon"], ["drain"]),
         (["user", "client", "clients", "subscription"], ["users"]),
         (["link", "links", "qr", "url", "subscription"], ["show", "users show"]),
         (["search", "find", "online"], ["list"]),
@@ -47,10 +50,23 @@ internal static class Suggestions
         ["nexaloak servers add"] = "nexaloak up",
         ["nexaloak servers create"] = "nexaloak servers provision",
         ["nexaloak servers join"] = "nexaloak node join",
-        ["nexaloak servers restart"] = "nexaloak vpn restart",
         ["nexaloak node list"] = "nexaloak servers list",
-        ["nexaloak node logs"] = "nexaloak servers logs",
     };
+
+    // Other tools' names for options. The first one that a command has is meant.
+    private static readonly string[] TimeOptions =
+    [
+        "expires",
+        "hours",
+        "every-hours",
+        "days",
+        "minutes",
+        "until",
+        "expiry",
+        "duration",
+        "for",
+    ];
+    private static readonly string[] SizeOptions = ["quota", "traffic", "limit", "data", "data-limit", "gb"];
 
     /// <summary>The full name of the command that a word below <paramref name="parent"/> resembles; <c>null</c> for none.</summary>
     public static string? ForCommand(Command parent, string word)
@@ -60,34 +76,63 @@ internal static class Suggestions
             return other;
         }
 
-        Command? synonym = Synonyms
-            .Where(entry => entry.Words.Contains(word, StringComparer.OrdinalIgnoreCase))
-            .SelectMany(entry => entry.Meanings)
-            .Select(meaning => parent.Resolve(meaning.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
-            .FirstOrDefault(command => command is { Hidden: false } && (command != parent || parent.Action is not null));
-        return (synonym ?? Similar(parent.VisibleSubcommands()) ?? Similar(parent is RootCommand ? parent.Descendants() : []))?.FullName();
+        return (
+            Synonym(parent, word) ?? Similar(parent.VisibleSubcommands()) ?? Similar(parent is RootCommand ? parent.Descendants() : [])
+        )?.FullName();
 
         Command? Similar(IEnumerable<Command> commands) =>
             Closest(word, commands.Select(command => command.Name)) is { } name ? commands.First(command => command.Name == name) : null;
     }
 
+    /// <summary>A wider search, for a word that cannot be a value: its parts, as in <c>reset-traffic</c>, and the other nouns.</summary>
+    public static string? ForUnknownCommand(Command root, Command parent, string word)
+    {
+        string[] parts = word.ToLowerInvariant().Split('-', '_');
+        return ForCommand(parent, word) ?? parts.Select(Find).FirstOrDefault(command => command is not null)?.FullName();
+
+        Command? Find(string part) =>
+            parent.VisibleSubcommands().FirstOrDefault(command => command.Name == part)
+            ?? Synonym(parent, part)
+            ?? Only(parent, part)
+            ?? Only(root, part);
+
+        static Command? Only(Command below, string name) =>
+            below.Descendants().Where(command => command.Name == name).ToArray() is [var only] ? only : null;
+    }
+
     /// <summary>The option of the command that a word resembles; <c>null</c> for none.</summary>
     public static string? ForOption(Command command, string word)
     {
-        IEnumerable<string> names = command
-            .VisibleOptions()
-            .Select(option => option.Name)
-            .Where(name => name.StartsWith("--", StringComparison.Ordinal));
         string typed = word.Split('=')[0].TrimStart('-');
-        string meant = typed switch
-        {
-            "days" or "until" or "expiry" or "duration" => "expires",
-            "traffic" or "limit" or "data" or "data-limit" => "quota",
-            _ => typed,
-        };
-        string[] known = [.. names.Select(name => name[2..])];
-        return Closest(known.Contains(meant) ? meant : typed, known) is { } closest ? $"--{closest}" : null;
+        string[] synonyms = ((string[][])[TimeOptions, SizeOptions]).FirstOrDefault(group => group.Contains(typed), []);
+        return FirstOf(command, [.. synonyms, Closest(typed, OptionsOf(command))]);
     }
+
+    /// <summary>The option that a value such as 2h or 50GB was typed without; <c>null</c> for none.</summary>
+    public static string? ForValue(Command command, string word) =>
+        word is [>= '0' and <= '9', ..]
+            ? word.TrimStart([.. "0123456789."]).ToLowerInvariant() switch
+            {
+                "m" or "min" or "h" or "d" or "w" => FirstOf(command, TimeOptions),
+                "mb" or "g" or "gb" or "gib" or "tb" => FirstOf(command, SizeOptions),
+                _ => null,
+            }
+            : null;
+
+    private static Command? Synonym(Command parent, string word) =>
+        Synonyms
+            .Where(entry => entry.Words.Contains(word, StringComparer.OrdinalIgnoreCase))
+            .SelectMany(entry => entry.Meanings)
+            .Select(meaning => parent.Resolve(meaning.Split(' ', StringSplitOptions.RemoveEmptyEntries)))
+            .FirstOrDefault(command => command is { Hidden: false } && (command != parent || parent.Action is not null));
+
+    private static string? FirstOf(Command command, IEnumerable<string?> options) =>
+        options.Intersect(OptionsOf(command)).FirstOrDefault() is { } name ? $"--{name}" : null;
+
+    private static IEnumerable<string> OptionsOf(Command command) =>
+        from option in command.VisibleOptions()
+        where option.Name.StartsWith("--", StringComparison.Ordinal)
+        select option.Name[2..];
 
     private static string? Closest(string typed, IEnumerable<string> names)
     {

@@ -16,8 +16,8 @@ internal static class UsageErrors
     }
 
     private static string? UnknownHelpTopic(ParseResult parsed) =>
-        parsed.CommandResult.Command is { Subcommands.Count: > 0 } command && parsed.UnmatchedTokens is [[not '-', ..] word, ..]
-            ? Unknown(command, word)
+        parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens is [[not '-', ..] word, ..]
+            ? Unknown(parsed, word)
             : null;
 
     private static string? Problem(ParseResult parsed)
@@ -35,12 +35,17 @@ internal static class UsageErrors
 
         if (MistypedArgument(parsed) is { } mistyped)
         {
-            return Unknown(command, mistyped);
+            return Unknown(parsed, mistyped);
         }
 
         if (Positionals(parsed).FirstOrDefault(word => IsOptionLike(command, word) && !Path.Exists(word)) is { } option)
         {
-            return $"{Unknown(command, option)} If it is a name or a text, put '--' before it.";
+            return $"{Unknown(parsed, option)} If it is a name or a text, put '--' before it.";
+        }
+
+        if (SpareValues(parsed).FirstOrDefault(word => Suggestions.ForValue(command, word) is not null) is { } amount)
+        {
+            return $"'{amount}' needs an option before it. Did you mean '{Suggestions.ForValue(command, amount)}'?";
         }
 
         if (parsed.Errors.Count == 0)
@@ -50,7 +55,7 @@ internal static class UsageErrors
 
         if (parsed.UnmatchedTokens is [var unmatched, ..])
         {
-            return Surplus(parsed, unmatched) ?? Unknown(command, unmatched);
+            return Surplus(parsed, unmatched) ?? Unknown(parsed, unmatched);
         }
 
         // The parser's own message names a .NET type.
@@ -82,9 +87,25 @@ internal static class UsageErrors
             : $"{takes} {string.Join(' ', command.Arguments.Select(one => one.Name))}. Put quotes around a value that contains spaces.";
     }
 
-    private static string Unknown(Command command, string word) =>
-        $"'{word}' is not a command or option of {command.FullName()}."
-        + (Suggest(command, word) is { } suggestion ? $" Did you mean '{suggestion}'?" : "");
+    // Those that the command has no place for, or would take for an optional server.
+    private static IEnumerable<string> SpareValues(ParseResult parsed) =>
+        Values(parsed).Any(token => token.Value.StartsWith('-')) ? []
+        : parsed.CommandResult.Command.Arguments is [{ Name: "SERVER", Arity.MinimumNumberOfValues: 0 }]
+            ? [.. Positionals(parsed), .. parsed.UnmatchedTokens]
+        : parsed.UnmatchedTokens;
+
+    private static string Unknown(ParseResult parsed, string word)
+    {
+        Command command = parsed.CommandResult.Command;
+        bool isCommand = command.Subcommands.Count > 0 && !word.StartsWith('-');
+        string? meant = isCommand ? Suggestions.ForUnknownCommand(parsed.RootCommandResult.Command, command, word) : Suggest(command, word);
+        string hint =
+            meant is not null ? $" Did you mean '{meant}'?"
+            : isCommand ? $" Its commands are {string.Join(", ", command.VisibleSubcommands().Select(one => one.Name))}."
+            : HelpExamples.Of(command) is [var example, ..] ? $" An example is '{example}'."
+            : "";
+        return $"'{word}' is not a command or option of {command.FullName()}.{hint}";
+    }
 
     private static string? Suggest(Command command, string word) =>
         word.StartsWith('-') ? Suggestions.ForOption(command, word)

@@ -29,6 +29,15 @@ public sealed class SuggestionTests
     [TestCase("vpn block ads.example.org", "nexaloak vpn set")]
     [TestCase("users reset-traffic anna", "nexaloak users reset")]
     [TestCase("users add anna --days 30", "--expires")]
+    [TestCase("users set-quota anna", "nexaloak users edit")]
+    [TestCase("servers restart n2", "nexaloak vpn restart")]
+    [TestCase("node logs", "nexaloak servers logs")]
+    [TestCase("vpn logs", "nexaloak servers logs")]
+    [TestCase("alerts mute 1h", "--hours")]
+    [TestCase("alerts mute n2 30m", "--hours")]
+    [TestCase("alerts mute --for 1h", "--hours")]
+    [TestCase("users add anna 30d", "--expires")]
+    [TestCase("users edit anna 1.5GB", "--quota")]
     [TestCase("status --jsno", "--json")]
     [TestCase("status -json", "--json")]
     [TestCase("users add alice --qouta=5GB", "--quota")]
@@ -54,6 +63,10 @@ public sealed class SuggestionTests
     public void An_extra_argument_is_explained(string line, string error) =>
         Assert.That(ErrorOf(line), Does.StartWith(error).And.Not.Contain("Did you mean"));
 
+    [TestCase("users extend anna --days 30", "An example is 'nexaloak users extend alice 30d'.")]
+    [TestCase("secrets frobnicate", "Its commands are ")]
+    public void A_mistake_without_a_suggestion_shows_what_works(string line, string hint) => Assert.That(ErrorOf(line), Does.Contain(hint));
+
     [TestCase("containment enable --addresses-per-day 1O")]
     [TestCase("countries set de --min 1O")]
     public void A_mistyped_number_is_explained(string line) =>
@@ -72,6 +85,8 @@ public sealed class SuggestionTests
 
     [TestCase("users add -- list")]
     [TestCase("users show list")]
+    [TestCase("users add 30d")]
+    [TestCase("alerts mute -- 1h")]
     [TestCase("announce Show your receipt")]
     [TestCase("dns countries set ls")]
     [TestCase("users add alice --note --quot")]
