@@ -66,6 +66,7 @@ internal static class ReleasedSpellings
         ("ban observers FILE", "bans observers set FILE"),
         ("ban probe NAME --revoke", "bans probes remove NAME"),
         ("clouds FILE", "clouds set FILE"),
+        ("snapshot schedule", "backup schedule --every-hours 24 --keep 14 --upload none"),
         ("users edit NAME --disable", "users disable NAME"),
         ("users edit NAME --enable", "users enable NAME"),
         ("vpn engine VERSION", "vpn engine use VERSION"),

@@ -21,7 +21,7 @@ using Command = System.CommandLine.Command;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak backup</c> and <c>nexaloak servers confirm</c>: backups of the fleet, and what to do with one when all voters are lost.</summary>
+/// <summary><c>nexaloak backup</c> and <c>nexaloak servers confirm</c>: backups of the fleet, and their restore.</summary>
 internal static class SnapshotCommand
 {
     private const string DefaultKey = "backup.key";
@@ -35,28 +35,6 @@ internal static class SnapshotCommand
     {
         Description = "The recovery file, or a key from 'nexaloak backup key'. By default backup.key, or the fleet's recovery file.",
         HelpName = "FILE",
-    };
-    private static readonly Option<string?> PublicKey = new("--public-key", "--key")
-    {
-        Description = "The public key that 'nexaloak backup key' printed. By default the fleet keeps its key.",
-        HelpName = "KEY",
-    };
-    private static readonly Option<int> EveryHours = new("--every-hours")
-    {
-        Description = "Hours between backups.",
-        HelpName = "N",
-        DefaultValueFactory = _ => 24,
-    };
-    private static readonly Option<int> Keep = new("--keep")
-    {
-        Description = "Number of backups that each voter keeps.",
-        HelpName = "N",
-        DefaultValueFactory = _ => 14,
-    };
-    private static readonly Option<string?> Upload = new("--upload")
-    {
-        Description = "URL to which the leader uploads each backup by HTTP PUT, such as a WebDAV directory.",
-        HelpName = "URL",
     };
     private static readonly Option<string> Out = new("--out")
     {
@@ -101,17 +79,6 @@ internal static class SnapshotCommand
             await arguments.InvocationConfiguration.Error.WriteAsync(AddToRecoveryFile(file));
             return 0;
         });
-        var schedule = new Command("schedule", "Schedule encrypted backups on every voter.")
-        {
-            PublicKey,
-            EveryHours,
-            Keep,
-            Upload,
-            LocalNode.Config,
-            LocalNode.Json,
-        };
-        schedule.WithExamples("nexaloak backup schedule --public-key PUBLIC_KEY --every-hours 6");
-        schedule.Calls(() => BackupOperations.SetSchedule, arguments => new ContentRequest(Describe(arguments)));
         var save = new Command("save", "Save a backup of the current state. It overwrites an existing file only if that is a backup.")
         {
             Backup,
@@ -131,7 +98,7 @@ internal static class SnapshotCommand
         restore.SetAction(RestoreAsync);
         return new Command("backup", "Back up the fleet, or restore a backup.")
         {
-            key, schedule, save, inspect, restore, RecoverySavedCommand.Build(),
+            key, BackupScheduleCommand.Build(), save, inspect, restore, RecoverySavedCommand.Build(),
         }.WithExamples(
             "nexaloak backup key backup.key",
             "nexaloak backup save fleet.backup"
@@ -149,22 +116,6 @@ internal static class SnapshotCommand
         command.WithExamples("nexaloak servers confirm", "nexaloak servers confirm n4");
         command.Calls(() => BackupOperations.ConfirmServers, arguments => new ServerConfirmationRequest(arguments.GetValue(Name)));
         return command;
-    }
-
-    private static string Describe(ParseResult arguments)
-    {
-        var plan = new JsonObject { ["everyHours"] = arguments.GetValue(EveryHours), ["keep"] = arguments.GetValue(Keep) };
-        if (arguments.GetValue(PublicKey) is { } key)
-        {
-            plan["key"] = key;
-        }
-
-        if (arguments.GetValue(Upload) is { } upload)
-        {
-            plan["upload"] = upload;
-        }
-
-        return plan.ToJsonString();
     }
 
     private static async Task<int> SaveAsync(ParseResult arguments, CancellationToken cancellationToken)

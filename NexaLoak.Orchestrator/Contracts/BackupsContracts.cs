@@ -12,7 +12,8 @@ internal sealed record BackupScheduleResponse(
 internal sealed record UpdateBackupScheduleRequest(
     int? EveryHours = null,
     int? Keep = null,
-    [property: Sensitive, Description("The upload URL. A new one is tested first. Null or empty stops the uploads.")] string? Upload = null
+    [property: Sensitive, Description("The upload URL. A new one is tested first. Null or empty stops the uploads.")] string? Upload = null,
+    [property: Description("The public key for which backups are encrypted.")] string? Key = null
 ) : PatchRequest;
 
 internal sealed record BackupKeyResponse([property: Description("The file backup.key, shown once. Null in a dry run.")] string? Key);

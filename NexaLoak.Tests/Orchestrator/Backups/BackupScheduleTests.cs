@@ -98,6 +98,34 @@ internal sealed class BackupScheduleTests
             fleet.Connect().V2Async("PATCH", "backup/schedule", new JsonObject { [field] = value }.ToJsonString());
     }
 
+    [Test]
+    [Long]
+    public async Task The_command_changes_only_what_it_names_and_its_released_spelling_replaces_all()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        await using WebApplication store = StubServer.Build();
+        store.Run(_ => Task.CompletedTask);
+        await store.StartAsync();
+        string url = store.Urls.Single();
+
+        Assert.That(await RunAsync("backup", "--public-key", NewKey("first"), "--upload", url), Is.EqualTo((14, true)));
+        Assert.That(await RunAsync("backup", "--keep", "30"), Is.EqualTo((30, true)));
+        Assert.That(await RunAsync("backup"), Is.EqualTo((30, true)));
+        Assert.That(await RunAsync("backup", "--public-key", NewKey("second")), Is.EqualTo((30, true)));
+        Assert.That(await RunAsync("backup", "--upload", "none"), Is.EqualTo((30, false)));
+        Assert.That(await RunAsync("snapshot", "--upload", url), Is.EqualTo((14, true)));
+        Assert.That(await RunAsync("snapshot"), Is.EqualTo((14, false)));
+
+        string NewKey(string name) => BackupFile.MakeKey(Path.Combine(fleet.Files.Root, name));
+
+        async Task<(int Kept, bool Uploads)> RunAsync(string noun, params string[] options)
+        {
+            (await ProgramRun.RunAsync([noun, "schedule", .. options, "--config", fleet.Files.Config])).Require("scheduling");
+            BackupPlan plan = fleet.ServicesOf(0).GetRequiredService<BackupPlanReader>().Current;
+            return (plan.Kept, plan.Upload is not null);
+        }
+    }
+
     private static Task<ApiReply> ScheduleAsync(EmbeddedFleet fleet, JsonObject plan) =>
         fleet.Connect().V2Async("PUT", "backup/schedule", new JsonObject { ["content"] = plan.ToJsonString() }.ToJsonString());
 }

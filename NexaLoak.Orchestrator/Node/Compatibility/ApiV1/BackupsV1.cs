@@ -12,8 +12,7 @@ internal static class BackupsV1
             // The response is a file, so no text is rendered.
             new V1Route<EmptyRequest, IResult>(BackupOperations.Download, "GET /snapshot", (_, _) => ""),
             new V1Route<ContentRequest, BackupScheduleResponse>(BackupOperations.SetSchedule, "POST /snapshot/schedule", (plan, _) =>
-                $"Each voter creates a backup every {Words.Duration(plan.EveryHours * TimeSpan.MillisecondsPerHour)} from now on, and "
-                + $"keeps {plan.Keep}.{(plan.UploadHost is { } host ? $" The leader also uploads each one to {host}." : "")}"
+                Describe(plan)
             )
             {
                 BodyField = "content",
@@ -30,4 +29,8 @@ internal static class BackupsV1
                 ),
             },
         ];
+
+    public static string Describe(BackupScheduleResponse plan) =>
+        $"Each voter creates a backup every {Words.Duration(plan.EveryHours * TimeSpan.MillisecondsPerHour)} from now on, and "
+        + $"keeps {plan.Keep}.{(plan.UploadHost is { } host ? $" The leader also uploads each one to {host}." : "")}";
 }

@@ -60,7 +60,7 @@ internal static class BackupOperations
         "PUT /backup/schedule",
         Scopes.Admin,
         "Set the backup key, interval and upload URL.",
-        SetScheduleAsync
+        (request, context) => StoreAsync(request, mergedWith: null, context)
     )
     {
         Recover = (request, context) => ToResponse(BackupPlanReader.Parse(context.Get<BackupPlanReader>().WithKey(request.Content))),
@@ -95,6 +95,19 @@ internal static class BackupOperations
     public static void MapBackup(this IEndpointRouteBuilder routes) =>
         routes.MapOperations(Download, CreateKey, GetSchedule, SetSchedule, UpdateSchedule, ConfirmServers);
 
+    /// <summary>A schedule with the fields that are set.</summary>
+    public static ContentRequest ToDocument(UpdateBackupScheduleRequest fields)
+    {
+        var all = new Dictionary<string, JsonNode?>
+        {
+            ["everyHours"] = fields.EveryHours,
+            ["keep"] = fields.Keep,
+            ["key"] = fields.Key,
+            ["upload"] = fields.Upload is "" ? null : fields.Upload,
+        };
+        return new(new JsonObject(all.Where(field => field.Value is not null)).ToJsonString());
+    }
+
     private static IResult CreateBackup(BackupPlan plan, BackupMaker maker) =>
         Results.Stream(Sender(maker.Make(plan)), MediaType, maker.NameNow());
 
@@ -124,9 +137,9 @@ internal static class BackupOperations
         return new BackupKeyResponse(secret);
     }
 
-    private static async Task<BackupScheduleResponse> SetScheduleAsync(ContentRequest request, RequestContext context)
+    private static async Task<BackupScheduleResponse> StoreAsync(ContentRequest request, FleetData? mergedWith, RequestContext context)
     {
-        FleetData basis = context.Fleet;
+        FleetData basis = mergedWith ?? context.Fleet;
         string content = OperatorException.Validate(() => context.Get<BackupPlanReader>().WithKey(request.Content));
         BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(content));
         bool isNewKey = !plan.Key.SequenceEqual(context.Get<BackupPlanReader>().Current.Key);
@@ -142,7 +155,7 @@ internal static class BackupOperations
         // A replica that lags must not bring back a key that was replaced.
         IFleetSecrets secrets = context.Get<IFleetSecrets>();
         await (
-            content == request.Content && context.MayRunPrograms
+            mergedWith is null && content == request.Content && context.MayRunPrograms
                 ? secrets.SetAsync(SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
                 : secrets.ReplaceAsync(basis, SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
         );
@@ -156,26 +169,16 @@ internal static class BackupOperations
         return ToResponse(plan);
     }
 
-    private static async Task<BackupScheduleResponse> UpdateScheduleAsync(UpdateBackupScheduleRequest request, RequestContext context)
+    private static Task<BackupScheduleResponse> UpdateScheduleAsync(UpdateBackupScheduleRequest request, RequestContext context)
     {
         FleetData basis = context.Fleet;
-        BackupPlan current = context.Get<BackupPlanReader>().Require();
-        var schedule = new JsonObject
+        if (context.Get<BackupPlanReader>().Current is { Key.Length: > 0 } current)
         {
-            ["key"] = BackupFile.WriteKey(current.Key),
-            ["everyHours"] = request.EveryHours ?? (int)current.Every.TotalHours,
-            ["keep"] = request.Keep ?? current.Kept,
-        };
-        if (!request.Clears(nameof(request.Upload)) && (request.Upload ?? current.Upload?.OriginalString) is { Length: > 0 } upload)
-        {
-            schedule["upload"] = upload;
+            string? upload = request.Clears(nameof(request.Upload)) ? null : request.Upload ?? current.Upload?.OriginalString;
+            request = new(request.EveryHours ?? (int)current.Every.TotalHours, request.Keep ?? current.Kept, upload, request.Key);
         }
 
-        string content = schedule.ToJsonString();
-        BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(content));
-        await TestNewTargetAsync(plan, context);
-        await context.Get<IFleetSecrets>().ReplaceAsync(basis, SecretNames.Backup, content, context.Caller.Name, context.Cancellation);
-        return ToResponse(plan);
+        return StoreAsync(ToDocument(request), basis, context);
     }
 
     // Uri's own equality ignores the password.

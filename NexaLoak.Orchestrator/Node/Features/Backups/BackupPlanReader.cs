@@ -58,6 +58,6 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
     /// <inheritdoc/>
     protected override void OnUnusable(string reason) => LogUnusable(reason);
 
-    [LoggerMessage(LogLevel.Error, "Backups are not running: {Reason} Set the backup key with 'nexaloak backup schedule'.")]
+    [LoggerMessage(LogLevel.Error, "Backups are not running: {Reason} Set a key with 'nexaloak backup schedule --public-key'.")]
     private partial void LogUnusable(string reason);
 }
