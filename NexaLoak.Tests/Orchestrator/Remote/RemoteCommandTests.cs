@@ -150,6 +150,23 @@ public sealed class RemoteCommandTests
     }
 
     [Test]
+    public async Task A_terminal_is_asked_before_links_stop_working(
+        [Values("rotate-links", "renew", "remove")] string verb,
+        [Values("", "y")] string answer
+    )
+    {
+        string name = $"asked-{verb}{answer}";
+        ProgramResult added = await _machine.RunAsync([], "users", "add", name, "--json");
+        string uuid = Regex.Match(string.Concat(added.Output), "[0-9a-f-]{36}").Value;
+
+        ProgramResult result = await _machine.RunOnTerminalAsync($"users {verb} {name}", ("[y/N]", answer));
+
+        Assert.That(result.Output, Has.Some.Contains("[y/N]"));
+        string shown = string.Concat((await _machine.RunAsync([], "users", "show", name, "--json")).Output);
+        Assert.That(shown, answer == "y" ? Does.Not.Contain(uuid) : Does.Contain(uuid));
+    }
+
+    [Test]
     public async Task Without_a_terminal_the_sudo_password_comes_from_askpass()
     {
         RequireSudo();
