@@ -47,7 +47,10 @@ internal static class Advised
     public static Message RemoveSpare(string name) =>
         Command("removeSpareAddress", $"servers address spare remove {name} ADDRESS", ("name", name));
 
-    public static Message EnableRelay() => Command("enableRelayServer", "servers relays enable NAME");
+    public static Message EnableRelay(string name = AnyServer) =>
+        Command("enableRelayServer", $"servers relays enable {name}", ("name", name));
+
+    public static Message DisableRelay(string name) => Command("disableRelayServer", $"servers relays disable {name}", ("name", name));
 
     public static Message ListBans() => Command("listBans", "bans list");
 
@@ -140,6 +143,18 @@ internal static class Advised
 
     public static Message DisableMesh() => Command("disableMesh", "mesh disable");
 
+    public static Message EnableMesh() => Command("enableMesh", "mesh enable");
+
+    public static Message RemovePeer(string name) => Command("deleteExternalPeer", $"mesh guests remove {name}", ("name", name));
+
+    public static Message ConfigureManageApi() => Command("setEtherGuardConfig", "mesh manage FILE");
+
+    public static Message ConfigureAlerts() => Command("setAlertConfig", "alerts set FILE");
+
+    public static Message SetBackupTarget() => Command("updateBackupSchedule", "backup schedule --upload URL");
+
+    public static Message RemoveSecret(string name) => Command("deleteSecret", $"secrets remove {name}", ("name", name));
+
     public static Message SetSecret(string name) => Command("setSecret", $"secrets set {name}", ("name", name));
 
     public static Message ConfirmRecoveryCopy() =>
@@ -148,6 +163,8 @@ internal static class Advised
     public static Message ShowAuditLog() => Command("listAuditEntries", "admin audit");
 
     public static Message ListWebhooks() => Command("listWebhooks", "admin webhooks list");
+
+    public static Message SetWebhook() => Command("setWebhook", "admin webhooks set NAME URL");
 
     public static Message Upgrade() => Command("startUpgrade", "upgrade");
 

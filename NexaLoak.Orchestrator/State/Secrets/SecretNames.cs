@@ -59,20 +59,4 @@ internal static class SecretNames
 
     /// <summary>Whether it holds keys by which another panel signed subscription URLs, one on each line.</summary>
     public static bool IsPanelKey(string name) => name == Marzban || name.StartsWith("panel-", StringComparison.Ordinal);
-
-    /// <summary>The command by which an operator replaces one.</summary>
-    public static string CommandFor(string name) => name switch
-    {
-        AdminPath => $"nexaloak secrets remove {name} && nexaloak dns admin NAME",
-        Clouds => "nexaloak clouds set FILE",
-        Observers => "nexaloak bans observers set FILE",
-        Alerts => "nexaloak alerts set FILE",
-        Backup => "nexaloak backup schedule",
-        Acme => "nexaloak dns certificate enable --agree",
-        RecoverySaved => "nexaloak backup recovery-saved",
-        ManageApi => "nexaloak mesh manage FILE",
-        _ when IsPanelKey(name) => $"nexaloak secrets remove {name}",
-        _ when name.StartsWith("webhook-", StringComparison.Ordinal) => "nexaloak admin webhooks set",
-        _ => $"nexaloak secrets set {name}",
-    };
 }

@@ -49,6 +49,31 @@ internal sealed class AdviceControlTests : BrowserFleet
         await Page.WaitAsync("document.querySelector('dialog[open] [type=password]')");
     }
 
+    [Test]
+    public async Task A_command_in_a_plain_text_has_a_control_too()
+    {
+        string table = await File.ReadAllTextAsync(
+            Path.Combine(Repository.Root, "NexaLoak.Orchestrator/Node/Dashboard/Web/advice/quoted.ts")
+        );
+        string[][] rows = [.. table.Split('\n').Select(line => line.Split('"')).Where(row => row is ["  ", _, ": ", _, ","])];
+        Assert.That(rows.Select(row => row[3]).Distinct(), Is.Not.Empty.And.SubsetOf(Fleet.Operations.Select(one => one.Id)));
+        await LogInAsync();
+
+        foreach (string command in rows.Select(row => row[1].Replace("*", "n1", StringComparison.Ordinal)))
+        {
+            Assert.That(await FollowAsync($"Run 'nexaloak {command}'."), Does.Not.Contain("nexaloak"));
+            await Page.WaitAsync($"document.querySelector('dialog[open] h2')?.innerText || location.hash /* {command} */");
+        }
+
+        // A button would drop the option.
+        const string Kept = "'nexaloak servers remove n1 --delay 0' or 'nexaloak servers remove --seized'";
+        Assert.That(await FollowAsync($"{Kept}, or 'nexaloak status'"), Does.StartWith(Kept));
+
+        await FollowAsync(Advised.Drain("n9"));
+        await Page.WaitAsync("document.querySelector('dialog[open] [role=alert] a')?.click() ?? location.hash == '#servers'");
+        await Page.WaitAsync("!document.querySelector('dialog[open]')");
+    }
+
     private static JsonObject ToJson(Message message) =>
         new()
         {

@@ -1,15 +1,19 @@
+import { withQuotedControls } from "./advice/controls.js";
 import { connect, watchConnection } from "./api/live.js";
 import { forget, poll, refresh, sweep } from "./api/resources.js";
 import { onSessionChange, resumeSession } from "./api/session.js";
 import { layout } from "./shell/layout.js";
 import { takeLoginCode } from "./shell/login.js";
 import { showLevelInTab } from "./shell/verdict.js";
+import { showAdviceWith } from "./texts/messages.js";
 import { direction, language } from "./texts/translate.js";
 import { byId, drawWith, patchChildren, redraw } from "./ui/dom.js";
 import { hideNotification } from "./ui/notification.js";
 
 document.documentElement.lang = language;
 document.documentElement.dir = direction;
+
+showAdviceWith(withQuotedControls);
 
 drawWith(() => {
   patchChildren(byId("app"), layout());

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 
 namespace NexaLoak.Orchestrator.Features.Secrets;
 
@@ -23,7 +24,7 @@ internal static class SecretNameRules
     /// <summary>The warning for a name that resembles one of the fleet's own; <c>null</c> for any other.</summary>
     public static string? TypoWarning(string name) =>
         (Spelling.Closest(name, Known) ?? Spelling.Closest(name.Split('-')[0], [SecretNames.Cloudflare])) is { } meant && meant != name
-            ? $"The fleet's secret {meant} is unchanged. If you meant that one, run '{SecretNames.CommandFor(meant)}' "
+            ? $"The fleet's secret {meant} is unchanged. If you meant that one, run {Credential.RemedyFor(meant)} "
                 + $"and 'nexaloak secrets remove {name}'."
             : null;
 }

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Providers.Dns;
 
@@ -106,7 +107,7 @@ internal static class SecretOperations
         {
             throw new OperatorException(
                 $"The secret {name} was not removed: this server has no token file, and could no longer update DNS. "
-                    + $"To replace the token, run '{SecretNames.CommandFor(name)}'."
+                    + $"To replace the token, run {Credential.RemedyFor(name)}."
             );
         }
     }
@@ -145,7 +146,7 @@ internal static class SecretOperations
                 ? DomainCertificateRules.Require(text, [admin], Timestamp.Of(context.NowUnixMs), name)
                 : throw OperatorException.Invalid("The fleet has no admin name. First run 'nexaloak dns admin NAME'."),
             SecretNames.AdminPath => throw OperatorException.Invalid(
-                $"The fleet generates this secret. To replace it, run '{SecretNames.CommandFor(name)}'."
+                $"The fleet generates this secret. To replace it, run {Credential.RemedyFor(name)}."
             ),
             _ => text,
         };

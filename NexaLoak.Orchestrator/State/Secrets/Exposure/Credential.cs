@@ -36,7 +36,7 @@ internal sealed record Credential(string Name, Message Remedy, long SinceUnixMs,
                 [
                     new(
                         "the mesh's keys",
-                        "'nexaloak mesh disable', then 'enable'",
+                        InOrder(Advised.DisableMesh(), Advised.EnableMesh()),
                         0,
                         [Fingerprints.Of(fleet.Mesh.Keys.Secret.ToBase64())]
                     ),
@@ -44,14 +44,14 @@ internal sealed record Credential(string Name, Message Remedy, long SinceUnixMs,
                 : (Credential[])[],
             .. fleet.Guests.Values.Select(guest => new Credential(
                 $"the key of the external peer {guest.Name}",
-                "'nexaloak mesh guests remove', then 'add'",
+                InOrder(Advised.RemovePeer(guest.Name), $"'nexaloak mesh guests add {guest.Name}'"),
                 guest.AddedUnixMs,
                 [Fingerprints.Of(guest.SharedKey.ToBase64())],
                 guest.Gate
             )),
             .. fleet.Relays.Relays.Values.Select(relay => new Credential(
                 $"the keys of the relay {relay.Entry}",
-                "'nexaloak servers relays disable', then 'enable'",
+                InOrder(Advised.DisableRelay(relay.Entry), Advised.EnableRelay(relay.Entry)),
                 0,
                 [Fingerprints.Of(relay.Secret.ToBase64())]
             )),
@@ -96,14 +96,22 @@ internal sealed record Credential(string Name, Message Remedy, long SinceUnixMs,
                 : AuthorityRecord == SecretNames.AuthorityOn(server.Server)
         );
 
-    private static Message RemedyFor(string secret) =>
+    /// <summary>How an operator replaces a secret.</summary>
+    public static Message RemedyFor(string secret) =>
         secret switch
         {
-            SecretNames.Cloudflare or SecretNames.DomainTls => Advised.SetSecret(secret),
             SecretNames.Acme => Advised.IssueCertificate(),
             SecretNames.Clouds => Advised.ConfigureClouds(),
             SecretNames.Observers => Advised.SetObservers(),
             SecretNames.RecoverySaved => Advised.ConfirmRecoveryCopy(),
-            _ => $"'{SecretNames.CommandFor(secret)}'",
+            SecretNames.Alerts => Advised.ConfigureAlerts(),
+            SecretNames.Backup => Advised.SetBackupTarget(),
+            SecretNames.AdminPath => $"'nexaloak secrets remove {secret} && nexaloak dns admin NAME'",
+            SecretNames.ManageApi => Advised.ConfigureManageApi(),
+            _ when SecretNames.IsPanelKey(secret) => Advised.RemoveSecret(secret),
+            _ when secret.StartsWith("webhook-", StringComparison.Ordinal) => Advised.SetWebhook(),
+            _ => Advised.SetSecret(secret),
         };
+
+    private static Message InOrder(Message first, Message second) => Message.Of("in_order", $"{first:first}, then {second:second}");
 }

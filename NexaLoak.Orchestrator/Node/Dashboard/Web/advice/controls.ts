@@ -1,5 +1,5 @@
 import { call, messageOf } from "../api/client.js";
-import type { Fleet } from "../api/live.js";
+import { type Fleet, fleet as liveFleet } from "../api/live.js";
 import type { Message } from "../api/schema.js";
 import { may } from "../api/session.js";
 import { announce } from "../overview/announcements.js";
@@ -18,26 +18,31 @@ import * as upgrade from "../settings/upgrade.js";
 import { translated } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { openDialog } from "../ui/dialog.js";
-import { type Child, make } from "../ui/dom.js";
+import { byId, type Child, make } from "../ui/dom.js";
 import { say } from "../ui/notification.js";
 import { go, serverLink } from "../ui/route.js";
 import { actions, button } from "../ui/widgets.js";
 import { replaceExposedLinks } from "../users/bulk.js";
 import { applyPreset, editText } from "../vpn/config.js";
-import { rotateKey } from "../vpn/engine.js";
+import { install, rotateKey } from "../vpn/engine.js";
 import { discard, force, rollBack } from "../vpn/rollout.js";
+import { splitAtCommands } from "./quoted.js";
 import * as tasks from "./tasks.js";
 
 /** A message of the server, with a control in place of each command that it advises. */
 export function withControls(fleet: Fleet, message: Message): Child {
   function insert(text: string, [advice, ...others]: Message[]): Child {
-    if (!advice) return withServerLinks(fleet, text);
+    if (!advice) return withQuotedControls(text, piece => withServerLinks(fleet, piece));
     const pieces = advice.text ? text.split(advice.text) : [`${text} `, ""];
     return pieces.map((piece, index) => [index > 0 && control(fleet, advice), insert(piece, others)]);
   }
   // Advice without a text follows the whole message, so it comes before the message is divided.
   return insert(translated(message), adviceIn(message).sort((one, other) => one.text.length - other.text.length));
 }
+
+/** The same for a plain text. */
+export const withQuotedControls = (text: string, render = (piece: string): Child => piece): Child =>
+  splitAtCommands(text).map(piece => typeof piece === "string" ? render(piece) : liveFleet ? control(liveFleet, piece) : piece.text);
 
 // A patch of the status leaves null in place of an argument that it removes.
 const entriesOf = (args: Message["args"]) => Object.entries(args ?? {}).filter(([, value]) => Boolean(value));
@@ -49,6 +54,7 @@ const link = (label: string, href: string, card = "page-header") => make("a", {
   href,
   onclick: event => {
     event.preventDefault();
+    (byId("question") as HTMLDialogElement).close();
     go(href);
     requestAnimationFrame(() => document.getElementById(card)?.scrollIntoView({ block: "center" }));
   },
@@ -68,6 +74,11 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
 
   switch (operation) {
     case "getStatus": return link("DNS", "#servers", "domain");
+    case "listServers": return link(t("Servers"), "#servers");
+    case "getVpnRollout": return link("VPN", "#vpn");
+    case "listTokens": return link(t("Settings"), "#settings", "tokens");
+    case "setAlertConfig": return link(t("Alerts"), "#settings", "alerts");
+    case "updateBackupSchedule": return link(t("Backups"), "#settings", "backups");
     case "listBans": return link(t("Bans by network"), "#servers", "networks");
     case "listObservers": return link(t("Observers"), "#servers", "observers");
     case "listSuspects": return link(t("Suspects"), "#servers", "containment");
@@ -75,9 +86,9 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "getEngine": return link(t("Engine"), "#vpn", "engine");
     case "listAuditEntries": return link(t("Audit log"), "#settings", "audit");
     case "listUsers": case "getUser": return link(t("Users"), "#users");
-    case "getCertificate": case "retireDnsName": return link(usual || t("Domain names"), "#settings", "names");
+    case "getCertificate": case "listDnsNames": case "retireDnsName": return link(usual || t("Domain names"), "#settings", "names");
     case "listSpareAddresses": case "removeSpareAddress": return link(usual || t("Spare addresses"), serverLink(name), "spare-addresses");
-    case "listWebhooks": return opens(tasks.showWebhooks, "Webhook");
+    case "listWebhooks": case "setWebhook": return opens(tasks.showWebhooks, "Webhook");
     case "getServerLog": return opens(() => {
       go(serverLink(name));
       return showLog(name);
@@ -92,6 +103,7 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "setServerAddresses": return opens(() => setAddresses(fleet.servers.filter(({ id }) => !name || id === name)));
     case "addSpareAddress": return onServer((_, id) => addSpare(id));
     case "enableRelayServer": return onServer((task, id) => server.setRelay(task, id, true));
+    case "disableRelayServer": return onServer((task, id) => server.setRelay(task, id, false));
     case "confirmBan": return onServer(server.confirmBan);
     case "clearBan": return onServer(server.clearBan);
     case "setObserverConfig": return opens(observers.editConfig);
@@ -102,6 +114,7 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "createOrder":
       return "replaces" in input ? onServer((_, id) => clouds.orderServer(id), t("Replace")) : opens(() => clouds.orderServer());
     case "resumeProvisioning": return opens(clouds.resume);
+    case "allowDeletions": return opens(tasks.allowDeletions);
     case "keepCloudServer": return opens(title => tasks.decideOnCloudServer("keep", title, name), about(t("Keep")));
     case "forgetCloudServer": return opens(title => tasks.decideOnCloudServer("forget", title, name), about(t("Forget")));
     case "deleteCloudServer": return opens(title => tasks.deleteCloudServer(title, name), about(t("Remove")));
@@ -120,6 +133,7 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "cancelVpnRollout": return opens(discard, t("Discard the change"));
     case "forceVpnRollout": return opens(force, t("Apply without checks"));
     case "pinEngine": return opens(title => tasks.pinEngine(title, name), about(t("Engine")));
+    case "installEngineRelease": return opens(install);
     case "rotateRealityKey": return opens(rotateKey);
     case "importRealityKey": return opens(tasks.importKey);
 
@@ -127,6 +141,10 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
       return input.exposed ? opens(() => replaceExposedLinks(input.graceDays), t("Replace links")) : link(t("Users"), "#users");
     case "createAnnouncement": return opens(announce);
     case "disableMesh": return opens(tasks.disableMesh);
+    case "enableMesh": return opens(tasks.enableMesh);
+    case "deleteExternalPeer": return opens(title => tasks.deletePeer(title, name));
+    case "setEtherGuardConfig": return opens(tasks.setEtherGuardConfig);
+    case "deleteSecret": return opens(title => tasks.deleteSecret(title, name));
     case "setSecret": return opens(title => name === "cloudflare" ? setCloudflareToken() : tasks.setSecret(title, name, input.value),
       input.value ? t("I have a copy") : about(t("Replace")));
     case "startUpgrade": return opens(upgrade.start);

@@ -41,7 +41,7 @@ export const common = (action: string, name: string) => ({
 });
 export type Common = ReturnType<typeof common>;
 
-const explaining = (text: string) => () => ({ content: paragraph(text) });
+export const explaining = (text: string) => () => ({ content: paragraph(text) });
 
 const remainder = (count: number) => count > 0
   ? paragraph(t("DNS will list {count:# other server|# other servers}.", { count }))

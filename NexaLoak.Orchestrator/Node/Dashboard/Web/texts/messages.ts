@@ -21,5 +21,12 @@ export function translated({ text, code, args, parts }: Message): string {
   return templateOf(code)?.replace(/\{(\w+)\}/g, argument) ?? (language === "en" ? text : isolate(text));
 }
 
+/** A text of the server, with controls for its advice. The page supplies the function, because the controls import every module. */
+export let withAdvice = (text: string): Child => text;
+
+export function showAdviceWith(render: typeof withAdvice): void {
+  withAdvice = render;
+}
+
 /** Text that the server has only in English, such as a provider's error. */
-export const english = (...text: Child[]) => make("bdi", { lang: "en" }, text);
+export const english = (text: string | null) => make("bdi", { lang: "en" }, text && withAdvice(text));

@@ -1,3 +1,4 @@
+import { advice } from "./advice.js";
 import { common } from "./common.js";
 import { overview } from "./overview.js";
 import { servers } from "./servers.js";
@@ -7,7 +8,7 @@ import { vpn } from "./vpn.js";
 
 /** Each English text with its translations. `{name}` is an argument, and `{count:# day|# days}` has the language's plural forms. */
 export type Catalog = Record<string, [russian: string, persian: string, chinese: string]>;
-export const catalog = { ...common, ...overview, ...users, ...servers, ...vpn, ...settings };
+export const catalog = { ...common, ...overview, ...users, ...servers, ...vpn, ...settings, ...advice };
 
 export const languages = { en: "English", ru: "Русский", fa: "فارسی", zh: "中文" };
 const columns: Record<string, number> = { ru: 0, fa: 1, zh: 2 };

@@ -1,4 +1,5 @@
 import { messageOf } from "../api/client.js";
+import { withAdvice } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { byId, type Child, make } from "./dom.js";
 import { Values } from "./fields.js";
@@ -47,8 +48,8 @@ export function openDialog(step: Step, previous?: HTMLFormElement): void {
       else if (next && !next.submit) showResult(next, isShown());
       else if (isShown()) dialog.close();
     } catch (error) {
-      problem.textContent = messageOf(error);
-      if (!isShown() && !isAutomatic) say(problem.textContent);
+      problem.append(make("span", {}, withAdvice(messageOf(error))));
+      if (!isShown() && !isAutomatic) say(messageOf(error));
     } finally {
       progress.textContent = "";
       send.disabled = false;

@@ -23,7 +23,7 @@ const versions = ({ name, installations, failure, missing }: Engine): Child => [
   remarks([failure, ...missing.map(({ server, error }) => `${server}: ${error}`)], "needs-you"),
 ];
 
-const install = () => ask({
+export const install = () => ask({
   route: "POST /vpn/engine/release",
   scope: "admin",
   title: t("Install an engine version"),
