@@ -10,6 +10,7 @@ using NexaLoak.Benchmarks.Groups;
 using NexaLoak.Benchmarks.Growth;
 using NexaLoak.Benchmarks.Links;
 using NexaLoak.Benchmarks.Minority;
+using NexaLoak.Benchmarks.Servers;
 using NexaLoak.Benchmarks.Storage;
 using NexaLoak.Benchmarks.Transfers;
 
@@ -36,6 +37,11 @@ if (args is ["health", ..])
 if (args is ["blocks", ..])
 {
     return await BlockFigures.RunAsync(args[1..]);
+}
+
+if (args is ["server", ..])
+{
+    return await ServerFigures.RunAsync(args[1..]);
 }
 
 if (args is ["state"])

@@ -1,8 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -20,15 +18,12 @@ namespace NexaLoak.Benchmarks.Blocks;
 /// </summary>
 internal sealed class BlockTrial(string kind, string observer) : INetworkScenario
 {
-    public const string Domain = "vpn.example.com";
-
     /// <summary>In the line that ends the setup.</summary>
     public const string Ready = "both clients load pages";
 
     /// <summary>Precedes the result in its line.</summary>
     public const string Result = "measured: ";
 
-    private const string Standby = "spare.example.com";
     private const string Country = "XX";
     private const int UserNetwork = 11;
 
@@ -58,15 +53,15 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
     /// <inheritdoc/>
     public async Task RunAsync(NetworkFleet fleet, CancellationToken cancellationToken)
     {
-        fleet.Prepare = RestoreDefaultsAsync;
+        fleet.Prepare = DefaultFleet.RestoreDefaultsAsync;
         Machine users = await fleet.World.AttachAsync("users", UserNetwork, cancellationToken);
-        await FoundAsync(fleet, voters: UsesGlobalping ? 3 : 1, cancellationToken);
+        await DefaultFleet.FoundAsync(fleet, voters: UsesGlobalping ? 3 : 1, cancellationToken);
         await using var first = new Provider(fleet, CloudCatalog.Hetzner, "fsn1", firstNetwork: 120);
         await using var second = new Provider(fleet, CloudCatalog.DigitalOcean, "ams3", firstNetwork: 160);
         await File.WriteAllTextAsync(Path.Combine(fleet.Folder, "set-up.sh"), "true\n", cancellationToken);
         JsonNode clouds = JsonNode.Parse("""{ "limits": { "servers": 5, "monthly": 100 }, "setUp": ["set-up.sh"] }""")!;
         clouds["clouds"] = new JsonArray(await first.OpenAsync(cancellationToken), await second.OpenAsync(cancellationToken));
-        await ApplyAsync(fleet, clouds.ToJsonString(), ["clouds"], cancellationToken);
+        await DefaultFleet.ApplyAsync(fleet, clouds.ToJsonString(), ["clouds"], cancellationToken);
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task providing = Repeat.EveryAsync(
@@ -79,62 +74,6 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         await stop.CancelAsync();
         await Task.WhenAll(providing, measuring);
     }
-
-    // The demo's fleets have faster timers.
-    private static async Task RestoreDefaultsAsync(NetworkServer server, CancellationToken cancellationToken)
-    {
-        JsonObject root = JsonNode.Parse(await File.ReadAllTextAsync(server.Configuration, cancellationToken))!.AsObject();
-        root.Remove("connections");
-        root["detection"] = new JsonObject { ["checkTargets"] = new JsonArray(), ["checkCertificates"] = false };
-        await File.WriteAllTextAsync(server.Configuration, root.ToJsonString(), cancellationToken);
-    }
-
-    private static async Task FoundAsync(NetworkFleet fleet, int voters, CancellationToken cancellationToken)
-    {
-        // Every process here trusts the certificate, and asks the emulated name server.
-        string certificate = Path.Combine(fleet.Folder, "names.pem");
-        await File.WriteAllTextAsync(certificate, CreateCertificate(), cancellationToken);
-        Environment.SetEnvironmentVariable("SSL_CERT_FILE", certificate);
-        await fleet.World.RunAsync(
-            $$"""
-            echo nameserver {{NetworkWorld.Border}} >{{fleet.Folder}}/resolv.conf
-            mount --bind {{fleet.Folder}}/resolv.conf /etc/resolv.conf
-            sysctl -qw net.ipv4.conf.all.route_localnet=1
-            nft 'table ip names { chain arrive { type nat hook prerouting priority -100; }; }'
-            nft add rule ip names arrive udp dport 53 dnat to {{fleet.Cloud.DnsEndPoint}}
-            """,
-            cancellationToken
-        );
-        await fleet.FoundAsync([.. Enumerable.Repeat("de", voters)], cancellationToken);
-        NetworkServer voter = fleet.Servers[0];
-        await voter.CommandAsync(cancellationToken, "secrets", "set", "domain-tls", "--file", certificate);
-        JsonNode config = JsonNode.Parse(await voter.CommandAsync(cancellationToken, "vpn", "preset", "reality", "--print"))!;
-        config["outbounds"]![0]!["settings"] = new JsonObject { ["redirect"] = Website.Place.ToString() };
-        await ApplyAsync(fleet, config.ToJsonString(), ["vpn", "set"], cancellationToken);
-        await voter.CommandAsync(cancellationToken, "vpn", "rollout", "--wait");
-        await voter.CommandAsync(cancellationToken, "dns", "add", Standby);
-    }
-
-    private static string CreateCertificate()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={Domain}", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        Array.ForEach([Domain, Standby], names.AddDnsName);
-        request.CertificateExtensions.Add(names.Build());
-        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(90));
-        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
-    }
-
-    private static async Task ApplyAsync(NetworkFleet fleet, string config, string[] command, CancellationToken cancellationToken)
-    {
-        string file = Path.Combine(fleet.Folder, $"{command[0]}.json");
-        await File.WriteAllTextAsync(file, config, cancellationToken);
-        await fleet.Servers[0].CommandAsync(cancellationToken, [.. command, file]);
-    }
-
-    private static string[] Published(NetworkFleet fleet) =>
-        [.. fleet.Cloud.Records.Where(record => record.Type == "A").Select(record => record.Content).Distinct()];
 
     private static async Task<string[]> ProblemsAsync(NetworkFleet fleet, CancellationToken cancellationToken) =>
         await NetworkFleet.AskAsync(fleet.Servers[0], "status", cancellationToken) is { } status
@@ -167,11 +106,11 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         await voter.CommandAsync(cancellationToken, "vpn", "rollout", "--wait");
         await NetworkFleet.ExpectAsync(
             "all servers are in DNS",
-            () => Task.FromResult(Published(fleet).Length == (UsesGlobalping ? 3 : 2)),
+            () => Task.FromResult(DefaultFleet.Published(fleet).Length == (UsesGlobalping ? 3 : 2)),
             SetUpTimeout,
             cancellationToken
         );
-        string victim = Published(fleet).First(address => address != voter.Machine.Address.ToString());
+        string victim = DefaultFleet.Published(fleet).First(address => address != voter.Machine.Address.ToString());
         await using var client = new PinnedClient(fleet, users, await fleet.AddUserAsync("anna", cancellationToken), 10_801);
         await using var neighbor = new PinnedClient(fleet, users, await fleet.AddUserAsync("boris", cancellationToken), 10_802);
         await ConnectAsync(client, victim, cancellationToken);
@@ -187,7 +126,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         if (UsesGlobalping)
         {
             string config = await globalping.StartAsync(fleet, Globalping[observer], cancellationToken);
-            await ApplyAsync(fleet, config, ["ban", "observers"], cancellationToken);
+            await DefaultFleet.ApplyAsync(fleet, config, ["ban", "observers"], cancellationToken);
         }
 
         await observed.Task.WaitAsync(SetUpTimeout, cancellationToken);
@@ -210,7 +149,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         string network = $"10.{UserNetwork}.0.0/16";
         string source = $$"""{ "name": "home", "network": "{{network}}", "country": "{{Country}}", "url": "{{UrlObserver.Url}}" }""";
         string config = $$"""{ "controls": ["{{Website.Place}}"], "observers": [{{(observer == "url" ? source : "")}}] }""";
-        await ApplyAsync(fleet, config, ["ban", "observers"], cancellationToken);
+        await DefaultFleet.ApplyAsync(fleet, config, ["ban", "observers"], cancellationToken);
         if (observer == "url")
         {
             return null;
@@ -243,7 +182,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
     )
     {
         var clock = Stopwatch.StartNew();
-        string[] before = Published(fleet);
+        string[] before = DefaultFleet.Published(fleet);
         (TimeSpan? loaded, TimeSpan? removed, TimeSpan? replaced, int pages) = (null, null, null, 0);
         while (clock.Elapsed < Limit && (pages < PagesInARow || ((replaced is null || removed is null) && kind != "name")))
         {
@@ -254,12 +193,12 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
                 // The only remedy that needs an operator here, who follows the advice at once.
                 if (problem.Contains("nexaloak dns use", StringComparison.Ordinal))
                 {
-                    await fleet.Servers[0].CommandAsync(cancellationToken, "dns", "use", Standby);
+                    await fleet.Servers[0].CommandAsync(cancellationToken, "dns", "use", DefaultFleet.Standby);
                 }
             }
 
-            removed ??= Published(fleet).Contains(victim) ? null : clock.Elapsed;
-            replaced ??= Published(fleet).Except(before).Any() ? clock.Elapsed : null;
+            removed ??= DefaultFleet.Published(fleet).Contains(victim) ? null : clock.Elapsed;
+            replaced ??= DefaultFleet.Published(fleet).Except(before).Any() ? clock.Elapsed : null;
             Task other = neighbor.BrowseAsync(cancellationToken);
             if (pages < PagesInARow)
             {

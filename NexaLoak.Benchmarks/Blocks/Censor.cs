@@ -37,7 +37,7 @@ internal static class Censor
         };
 
         // A browser's ClientHello has its extensions in random order.
-        string name = Convert.ToHexString(Encoding.ASCII.GetBytes(BlockTrial.Domain[..MatchedBytes]));
+        string name = Convert.ToHexString(Encoding.ASCII.GetBytes(DefaultFleet.Domain[..MatchedBytes]));
         IEnumerable<string> offsets = Enumerable
             .Range(0, kind == "name" ? MaxPayloadBytes - MatchedBytes : 0)
             .Select(offset => $"add rule inet censor name @ih,{8 * offset},{8 * MatchedBytes} 0x{name} drop");
