@@ -30,7 +30,7 @@ public sealed class RemedyTests
 
         await n1.WaitAsync("nexaloak status");
         ProgramResult early = await n1.TryAsync("nexaloak vpn example > service.json; nexaloak vpn set service.json");
-        await n1.RunAsync($"{Quoted(early.ErrorText, "nexaloak certificate")} && nexaloak vpn set service.json");
+        await n1.RunAsync($"{Quoted(early.ErrorText, "nexaloak dns certificate")} && nexaloak vpn set service.json");
         Uri link = FirstFleet.SubscriptionIn(await n1.RunAsync("nexaloak users add alice"));
 
         string data = await FindingAsync(n1, "wrong", "data");
