@@ -1,7 +1,10 @@
 using System.CommandLine;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Alerts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -51,8 +54,12 @@ internal static class AlertsCommand
         Command unmute = Verbs.Create("unmute", "Send alerts again.", Server)
             .Calls(() => AlertOperations.Mute, arguments => new AlertMuteRequest(Minutes: 0, arguments.GetValue(Server)))
             .WithExamples("nexaloak alerts unmute n4");
+        Command history = Verbs.Create("history", "List past incidents, such as crashes and bans.")
+            .Calls(() => StatusOperations.ListIncidents, _ => new PageRequest(FleetLimits.Incidents), page => Describe(page.Items))
+            .WithExamples("nexaloak alerts history");
         var command = new Command("alerts", "Show open alerts; configure, test or mute them.")
         {
+            history,
             set,
             test,
             mute,
@@ -64,4 +71,11 @@ internal static class AlertsCommand
         command.SetQuery("alerts/");
         return command.WithDefaultVerb("nexaloak alerts list", "List the open alerts.");
     }
+
+    private static string Describe(IEnumerable<IncidentResponse> incidents) => TextTable.Of(
+    [
+        ["time", "server", "incident", "note"],
+        .. from one in incidents.OrderBy(one => one.Number)
+           select (string[])[Words.Moment(one.OccurredAt.ToUnixTimeMilliseconds()), one.Server, one.Kind, $"{one.Note}"],
+    ]);
 }

@@ -22,6 +22,7 @@ internal static class Suggestions
         (["disable", "off", "stop", "suspend", "pause"], ["disable", "stop", "drain"]),
         (["block"], ["disable", "set"]),
         (["renew", "prolong", "topup"], ["extend"]),
+        (["incidents", "events"], ["history", "alerts history"]),
         (["silence", "snooze"], ["mute"]),
         (["reboot", "reload"], ["restart", "vpn restart"]),
         (["maintenance", "cordon"], ["drain"]),
@@ -67,6 +68,17 @@ internal static class Suggestions
         "for",
     ];
     private static readonly string[] SizeOptions = ["quota", "traffic", "limit", "data", "data-limit", "gb"];
+    private static readonly string[][] OptionSynonyms =
+    [
+        TimeOptions,
+        SizeOptions,
+        ["note", "reason", "comment", "description"],
+        ["devices", "ip-limit", "max-devices"],
+        ["scope", "read-only", "readonly", "role", "permissions"],
+        ["state", "status", "expired", "disabled", "active"],
+        ["search", "filter", "grep", "user", "name"],
+        ["yes", "force", "f"],
+    ];
 
     /// <summary>The full name of the command that a word below <paramref name="parent"/> resembles; <c>null</c> for none.</summary>
     public static string? ForCommand(Command parent, string word)
@@ -104,8 +116,24 @@ internal static class Suggestions
     public static string? ForOption(Command command, string word)
     {
         string typed = word.Split('=')[0].TrimStart('-');
-        string[] synonyms = ((string[][])[TimeOptions, SizeOptions]).FirstOrDefault(group => group.Contains(typed), []);
+        string[] synonyms = OptionSynonyms.FirstOrDefault(group => group.Contains(typed), []);
         return FirstOf(command, [.. synonyms, Closest(typed, OptionsOf(command))]);
+    }
+
+    /// <summary>What does the job of an option that the command lacks: another verb of its noun, or the shell.</summary>
+    public static string? InsteadOfOption(Command command, string word)
+    {
+        Command? editor = command.Parents.OfType<Command>().FirstOrDefault()?.Resolve(["edit"]);
+        bool isListing = command.Name is "logs" or "audit" or "history" or "list" or "status" or "traffic";
+        return word.Split('=')[0].TrimStart('-') switch
+        {
+            "tail" or "n" or "lines" or "last" or "limit" when isListing => $"{command.FullName()} … | tail",
+            "search" or "filter" or "grep" or "user" or "server" or "since" when isListing => $"{command.FullName()} … | grep TEXT",
+            "follow" or "f" or "watch" when isListing => $"watch {command.FullName()} …",
+            _ => command.Name is "enable" or "disable" && editor is not null && ForOption(editor, word) is { } option
+                ? $"{editor.FullName()} {option}"
+                : null,
+        };
     }
 
     /// <summary>The option that a value such as 2h or 50GB was typed without; <c>null</c> for none.</summary>

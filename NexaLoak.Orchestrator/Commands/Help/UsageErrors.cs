@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Features.Secrets;
 
 namespace NexaLoak.Orchestrator.Commands.Help;
 
@@ -31,6 +32,14 @@ internal static class UsageErrors
         if (GuessedWords.In(parsed.CommandResult) is { } guess && Values(parsed).Contains(guess))
         {
             return $"'{guess.Value}' looks like a command, so nothing was done. If it is a name or a text, put '--' before it.";
+        }
+
+        if (
+            command.FullName() == "nexaloak secrets set"
+            && Positionals(parsed).Select(SecretNameRules.Meant).FirstOrDefault() is { } secret
+        )
+        {
+            return $"Nothing was stored. Did you mean 'nexaloak secrets set {secret}'? If the name is your own, put '--' before it.";
         }
 
         if (MistypedArgument(parsed) is { } mistyped)
@@ -99,6 +108,7 @@ internal static class UsageErrors
         Command command = parsed.CommandResult.Command;
         bool isCommand = command.Subcommands.Count > 0 && !word.StartsWith('-');
         string? meant = isCommand ? Suggestions.ForUnknownCommand(parsed.RootCommandResult.Command, command, word) : Suggest(command, word);
+        meant ??= word.StartsWith('-') ? Suggestions.InsteadOfOption(command, word) : null;
         string hint =
             meant is not null ? $" Did you mean '{meant}'?"
             : isCommand ? $" Its commands are {string.Join(", ", command.VisibleSubcommands().Select(one => one.Name))}."

@@ -76,7 +76,10 @@ public sealed class DnsCommandTests
     }
 
     [TestCase("'remove'. See 'nexaloak dns remove --help'.", 2, "remove")]
-    [TestCase("'--force' is not a command or option of nexaloak dns adopt. See 'nexaloak dns adopt --help'.", 2, "adopt", "--force")]
+    [TestCase(
+        "'--force' is not a command or option of nexaloak dns adopt. An example is 'nexaloak dns adopt --dry-run'. "
+            + "See 'nexaloak dns adopt --help'.",
+        2, "adopt", "--force")]
     [TestCase("no node runs on this data directory. Start it with 'systemctl start nexaloak' "
         + "or, without the package, 'nexaloak node serve --config FILE'.", 1, "adopt")]
     public async Task A_mistake_is_answered_in_one_line(string answer, int exitCode, params string[] arguments)

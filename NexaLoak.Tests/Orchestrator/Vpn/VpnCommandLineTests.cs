@@ -9,7 +9,7 @@ public sealed class VpnCommandLineTests
     [TestCase(0, "nexaloak vpn set <FILE> [options]", "vpn", "set", "--help")]
     [TestCase(0, "nexaloak vpn show [options]", "vpn", "show", "--help")]
     [TestCase(2, "See 'nexaloak vpn set --help'.", "vpn", "set")]
-    [TestCase(2, "'x' is not a command or option of nexaloak vpn show. See 'nexaloak vpn show --help'.", "vpn", "show", "x")]
+    [TestCase(2, "'x' is not a command or option of nexaloak vpn show. An example is 'nexaloak vpn show --template'.", "vpn", "show", "x")]
     [TestCase(1, "/no/such: there is no such file.", "vpn", "set", "/no/such")]
     [TestCase(1, "/ can't be read: ", "vpn", "set", "/")]
     [TestCase(1, "There is no configuration at ", "vpn", "show")]

@@ -21,9 +21,15 @@ internal static class SecretNameRules
         SecretNames.ManageApi,
     ];
 
-    /// <summary>The warning for a name that resembles one of the fleet's own; <c>null</c> for any other.</summary>
-    public static string? TypoWarning(string name) =>
+    /// <summary>The fleet's own secret that another name resembles; <c>null</c> for none.</summary>
+    public static string? Meant(string name) =>
         (Spelling.Closest(name, Known) ?? Spelling.Closest(name.Split('-')[0], [SecretNames.Cloudflare])) is { } meant && meant != name
+            ? meant
+            : null;
+
+    /// <summary>The warning for such a name.</summary>
+    public static string? TypoWarning(string name) =>
+        Meant(name) is { } meant
             ? $"The fleet's secret {meant} is unchanged. If you meant that one, run {Credential.RemedyFor(meant)} "
                 + $"and 'nexaloak secrets remove {name}'."
             : null;

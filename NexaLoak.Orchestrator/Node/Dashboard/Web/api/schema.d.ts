@@ -17,8 +17,8 @@ export type Operations = {
   "POST /backup/key": { scope: "admin"; request: Record<string, never>; response: BackupKey };
   "GET /backup/schedule": { scope: "admin"; request: Record<string, never>; response: BackupSchedule };
   "PUT /backup/schedule": { scope: "admin"; request: { content: string }; response: BackupSchedule };
-  "PATCH /backup/schedule": { scope: "admin"; request: { everyHours?: number | null; keep?: number | null; upload?: string | null };
-    response: BackupSchedule };
+  "PATCH /backup/schedule": { scope: "admin"; request: { everyHours?: number | null; keep?: number | null; upload?: string | null;
+    key?: string | null }; response: BackupSchedule };
   "GET /bans": { scope: "read"; request: { limit?: number; cursor?: string }; response: BanPage };
   "POST /bans/{name}/clear": { scope: "operate"; request: { name: string }; response: Ban };
   "POST /bans/{name}/confirm": { scope: "operate"; request: { name: string }; response: Ban };
