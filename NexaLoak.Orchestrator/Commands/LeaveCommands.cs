@@ -42,10 +42,16 @@ internal static class LeaveCommands
         string? seized = arguments.GetValue(Seized) ? name : null;
         using OperatorClient node = LocalNode.Connect(arguments, distrusted: seized);
         var request = new ServerRemovalRequest(name, arguments.GetValue(Seized), arguments.GetValue(Wait));
+        bool isDryRun = arguments.GetValue(OperationCalls.DryRun);
+        if (seized is not null && !isDryRun && await IsGoneAsync(node, request, cancellationToken) && LocalNode.Forget(arguments, seized))
+        {
+            await arguments.InvocationConfiguration.Error.WriteLineAsync($"{name} has left the fleet, and this machine has forgotten it.");
+            return 0;
+        }
+
         await node.ConfirmAsync(LeavingOperations.Remove, request, arguments, cancellationToken);
 
         // The signature alone locks the server out, so no preview has it.
-        bool isDryRun = arguments.GetValue(OperationCalls.DryRun);
         if (seized is not null && !isDryRun)
         {
             request = request with { Signature = await SeizureSigner.TrySignAsync(arguments, node, seized, cancellationToken) };
@@ -55,5 +61,20 @@ internal static class LeaveCommands
         await arguments.InvocationConfiguration.Output.WriteLineAsync(result);
         LocalNode.Forget(arguments, isDryRun ? null : seized);
         return 0;
+    }
+
+    // It may have been removed in the dashboard, or from another machine.
+    private static async Task<bool> IsGoneAsync(OperatorClient node, ServerRemovalRequest request, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await node.CallAsync(LeavingOperations.Remove, request, cancellationToken, isDryRun: true);
+            return false;
+        }
+        catch (OperatorException error)
+        {
+            // The removal itself reports any other error. The status would not tell: an exit node answers 404 too.
+            return error.Message.StartsWith($"The fleet has no server {request.Name}.", StringComparison.Ordinal);
+        }
     }
 }

@@ -53,12 +53,16 @@ internal static class LocalNode
         : null;
 
     /// <summary>Deletes a compromised server from the profile in use, so that no later command is sent to it.</summary>
-    public static void Forget(ParseResult arguments, string? distrusted)
+    /// <returns>Whether the profile had it.</returns>
+    public static bool Forget(ParseResult arguments, string? distrusted)
     {
-        if (distrusted is not null)
+        if (distrusted is null || FindProfile(arguments) is not { } profile || profile.Servers.All(server => server.Name != distrusted))
         {
-            FindProfile(arguments)?.Without(distrusted).Save();
+            return false;
         }
+
+        profile.Without(distrusted).Save();
+        return true;
     }
 
     /// <summary>Asks it something, and prints what it says.</summary>

@@ -70,7 +70,13 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
 
         foreach ((string server, string message) in _failures)
         {
-            await warnings.WriteLineAsync($"nexaloak: using {best.Server.Name} instead of {server}. {message}");
+            // The profile is not changed on a server's word, because a compromised one could then drop all the others.
+            string reason =
+                best.IsCurrent && best.Status.Nodes.All(node => node.Name != server)
+                    ? $"It has left the fleet. If it was compromised, run 'nexaloak servers remove {server} --seized' here, so that no "
+                        + $"command goes to it. Otherwise delete it from {profile.FilePath}."
+                    : message;
+            await warnings.WriteLineAsync($"nexaloak: using {best.Server.Name} instead of {server}. {reason}");
         }
 
         if (best.Server.Name != (last ?? profile.Servers[0].Name))

@@ -167,6 +167,19 @@ public sealed class RemoteCommandTests
     }
 
     [Test]
+    public async Task A_server_that_was_removed_elsewhere_is_forgotten_by_the_advised_command()
+    {
+        _machine.WriteProfile(Workstation.Domain, _files.Data, _machine.Address, $"127.0.0.1:{Alone.FreePort()}");
+        string profile = Directory.GetFiles(_machine.PathOf(""), $"{Workstation.Domain}.json", SearchOption.AllDirectories).Single();
+        await File.WriteAllTextAsync(Path.ChangeExtension(profile, "last"), "n2");
+
+        Assert.That((await _machine.RunAsync([], "alerts", "history")).ErrorText, Does.Contain("'nexaloak servers remove n2 --seized'"));
+        (await _machine.RunAsync([], "servers", "remove", "n2", "--seized")).Require("following the advice");
+
+        Assert.That(await File.ReadAllTextAsync(profile), Does.Contain("\"n1\"").And.Not.Contain("\"n2\""));
+    }
+
+    [Test]
     public async Task Without_a_terminal_the_sudo_password_comes_from_askpass()
     {
         RequireSudo();

@@ -5,7 +5,7 @@ import type { Child } from "../ui/dom.js";
 import { duration } from "../ui/format.js";
 import { go } from "../ui/route.js";
 import { ask } from "../ui/task.js";
-import { button, paragraph } from "../ui/widgets.js";
+import { button, copyable, paragraph } from "../ui/widgets.js";
 import { setAddresses } from "./addresses.js";
 import { orderServer } from "./clouds.js";
 
@@ -116,6 +116,9 @@ export const removeSeized = (task: Common) => ask({
   preview: ({ otherPublishedServers }) => ({
     content: [
       paragraph(t("The server is locked out at once, for good. The status then lists what to replace.")),
+      paragraph(t("If it was a voter, it may have seen logins and API tokens. Replace them in the settings.")),
+      paragraph(t("Also run this on each computer that manages the fleet over SSH. Until then, its commands may go to this server.")),
+      copyable(`nexaloak servers remove ${task.request().name} --seized`),
       remainder(otherPublishedServers),
     ],
   }),

@@ -1,6 +1,11 @@
 import type { Catalog } from "./translate.js";
 
 export const advice = {
+  "Also run this on each computer that manages the fleet over SSH. Until then, its commands may go to this server.": [
+    "Выполните это и на каждом компьютере, который управляет кластером по SSH. Иначе его команды могут попасть на этот сервер.",
+    "این را روی هر رایانه‌ای که ناوگان را با SSH مدیریت می‌کند نیز اجرا کنید. تا آن زمان فرمان‌هایش ممکن است به این سرور برود.",
+    "请同时在每台通过 SSH 管理集群的电脑上运行此命令。在此之前，其命令可能会发往这台服务器。",
+  ],
   "Connections through the mesh are interrupted.": [
     "Соединения через mesh-сеть прервутся.",
     "اتصال‌های گذرنده از مش قطع می‌شوند.",
@@ -10,6 +15,11 @@ export const advice = {
     "Всё, что от этого зависит, перестанет работать.",
     "هر چیزی که به آن وابسته است از کار می‌افتد.",
     "依赖它的一切都将停止工作。",
+  ],
+  "If it was a voter, it may have seen logins and API tokens. Replace them in the settings.": [
+    "Если он был голосующим, он мог видеть входы и токены API. Замените их в настройках.",
+    "اگر رأی‌دهنده بوده، ممکن است ورودها و توکن‌های API را دیده باشد. آن‌ها را در تنظیمات جایگزین کنید.",
+    "如果它曾是投票节点，可能已获知登录和 API 令牌。请在设置中更换。",
   ],
   "Links with this country's name stop working.": [
     "Ссылки с именем этой страны перестанут работать.",
