@@ -197,6 +197,21 @@ internal sealed class LeaksTests
     }
 
     [Test]
+    public void A_certificate_that_the_fleet_renews_needs_the_operator_only_when_that_is_overdue()
+    {
+        Set("acme", """{"authority":"https://ca.test","email":"x@ca.test","key":"a"}""");
+        Set("domain-tls", TestCertificates.Create("a.test"));
+        Send(KeyLog.Seize("n4"));
+        Assert.That(Status, Does.Contain("the keys of the TLS certificates").And.Not.Contain("domain-tls").And.Not.Contain("overdue"));
+
+        _now += TimeSpan.MillisecondsPerHour;
+        Assert.That(Status, Does.Contain("the keys of the TLS certificates (overdue)"));
+
+        Set("domain-tls", TestCertificates.Create("a.test"));
+        Assert.That(Status, Does.Not.Contain("certificates"));
+    }
+
+    [Test]
     public void A_new_server_with_the_name_of_a_compromised_one_is_not_taken_for_it()
     {
         Set("domain-tls", TestCertificates.Create("a.test"));

@@ -10,8 +10,13 @@ internal static class SeizureFindings
     // Longer than the leader needs to notice that an exit node is silent.
     private const long NoticeMs = 60_000;
 
+    // An order, and a rollout that drains each server.
+    private const long RenewalLimitMs = 30 * TimeSpan.MillisecondsPerMinute;
+
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
-        fleet.Membership.Seizures.IsEmpty ? [] : [.. ExitNodes(fleet, view), .. Credentials(fleet), .. Users(fleet, view.NowUnixMs)];
+        fleet.Membership.Seizures.IsEmpty
+            ? []
+            : [.. ExitNodes(fleet, view), .. Credentials(fleet), .. Certificates(fleet, view.NowUnixMs), .. Users(fleet, view.NowUnixMs)];
 
     /// <summary>Names a compromised server at the start of a sentence. A present server may have the same name.</summary>
     public static Message Subject(FleetData fleet, string server) =>
@@ -48,7 +53,7 @@ internal static class SeizureFindings
     private static IEnumerable<Verdict> Credentials(FleetData fleet) =>
         from credential in Credential.In(fleet)
         let server = Leaks.Find(fleet, credential)
-        where server is not null && credential.Name != SecretNames.SetUp
+        where server is not null && credential.Name != SecretNames.SetUp && !IsRenewed(fleet, credential)
         group (credential, server) by server.Server into held
         let all = held.Select(one => one.credential).DistinctBy(credential => credential.Name).ToArray()
         select new Verdict(
@@ -65,6 +70,23 @@ internal static class SeizureFindings
                 $"Revoke the old values, and set new ones: {Message.Join("; ", all.Select(Replacement)):commands}."
             )
         );
+
+    private static bool IsRenewed(FleetData fleet, Credential credential) =>
+        credential.Name is SecretNames.Acme or SecretNames.DomainTls or SecretNames.AdminTls
+        && fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme);
+
+    private static IEnumerable<Verdict> Certificates(FleetData fleet, long nowUnixMs) =>
+        from credential in Credential.In(fleet)
+        let server = IsRenewed(fleet, credential) ? Leaks.Find(fleet, credential) : null
+        where server is not null
+        group server by server.Server into held
+        select new Wait(
+            Message.Of("certificates_exposed", $"{Subject(fleet, held.Key):subject} had access to the keys of the TLS certificates"),
+            held.First().TimeUnixMs,
+            Message.Of("renewing_certificates", $"The fleet is replacing the certificates."),
+            RenewalLimitMs,
+            Message.Of("renew_certificates", $"Replace them now with {Advised.IssueCertificate():issue}.")
+        ).At(nowUnixMs);
 
     private static Message Replacement(Credential credential) =>
         Message.Of("replace_credential", $"{credential.Name:name} with {credential.Remedy:command}");

@@ -60,7 +60,8 @@ internal static class ServerFindings
         Message.Of("servers_crashed", $"{Names(servers):servers} {Have(servers)} crashed"),
         Since(servers),
         Whereabouts(fleet, servers),
-        Message.Of("repair_servers", $"Repair {Names(servers):servers}, or restart nexaloak and the VPN service there."));
+        Message.Of("repair_servers",
+                $"Repair {Names(servers):servers}, or restart nexaloak and the VPN service there. If both run, check the network."));
 
     private static Verdict Displaced(FleetData fleet, ServerSummary server) => new(
         VerdictLevel.NeedsYou,
