@@ -26,6 +26,7 @@ internal static class DataPlaneCommand
         // systemd goes on listening after this process has exited, so the socket must not be shut down.
         using var listener = new Socket(new SafeSocketHandle(0, ownsHandle: false));
         using ILoggerFactory loggers = LoggerFactory.Create(logging => NodeLogging.Configure(logging, LogFormat.Text));
+        using IDisposable trimmer = MemoryTrimmer.Start();
         using var launcher = new ChildLauncher();
         await new DataPlaneServer(launcher, IsOutdated, TimeProvider.System, loggers).RunAsync(listener, cancellationToken);
         return 0;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -37,7 +38,7 @@ internal static class ServeCommand
     {
         NodeConfiguration node = NodeConfigurationReader.ReadAsWritten(arguments.GetRequiredValue(Config));
         RequireReadableCredentials(node);
-        using IDisposable release = StartupGarbage.ReleaseSoon();
+        using IDisposable trimmer = MemoryTrimmer.Start();
         await NodeHost.RunAsync(node with { LogLevel = LogLevels.Find(arguments.GetValue(Level)) ?? node.LogLevel }, arguments.GetValue(Logs));
         return 0;
     }

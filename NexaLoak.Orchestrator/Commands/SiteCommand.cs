@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -28,6 +29,7 @@ internal static class SiteCommand
             await using WebApplication app = SiteServer.Build(settings, logging =>
                 NodeLogging.Configure(logging, LogFormat.Text, LogLevel.Warning)
             );
+            using IDisposable trimmer = MemoryTrimmer.Start();
             await app.StartAsync(cancellationToken);
             await app.WaitForShutdownAsync(cancellationToken);
             return 0;

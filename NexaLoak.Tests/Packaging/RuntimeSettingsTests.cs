@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Packaging;
 [Parallelizable(ParallelScope.All)]
 public sealed class RuntimeSettingsTests
 {
-    [TestCase("NexaLoak.Orchestrator", "nexaloak", 1)]
+    [TestCase("NexaLoak.Orchestrator", "nexaloak", 4)]
     public void A_node_leaves_memory_and_processors_to_others(string project, string program, int gen0MiB) =>
         RuntimeSettings.AssertSuitSmallServers(project, program, gen0MiB);
 }
