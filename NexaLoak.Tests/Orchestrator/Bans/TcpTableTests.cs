@@ -39,6 +39,9 @@ public sealed class TcpTableTests
         await Eventually.Holds(
             () => TcpTable.Read(port).Any(one => one.IsGood && one.Confirmed >= Much), "the kernel knows what has come through");
         List<TcpConnection> found = TcpTable.Read(port);
+        Assert.That(
+            TcpTable.ReadOpen(local => local == port).Where(one => one.Port == port).Select(one => (one.Inode, one.Peer)),
+            Is.EquivalentTo(found.Select(one => (one.Inode, one.Remote))));
 
         Assert.That(found.Select(one => one.Remote), Is.EquivalentTo([End(idle), End(busy)]));
         Assert.That(found.Single(one => one.Remote.Equals(End(busy))).Confirmed, Is.GreaterThanOrEqualTo(Much));

@@ -26,6 +26,10 @@ internal static partial class TcpTable
     private const ushort TcpInfo = 2;
     private const int Established = 1;
     private const int SynReceived = 3;
+    private const int TimeWait = 6;
+    private const int Listening = 10;
+    private const int ConnectedStates = 0xFFE & ~((1 << TimeWait) | (1 << Listening));
+    private const int LocalPortAt = 4;
     private const int SendQueueAt = 60;
     private const int InodeAt = 68;
     private const int BackoffAt = 4;
@@ -41,6 +45,31 @@ internal static partial class TcpTable
     public static List<TcpConnection> Read(int port)
     {
         var connections = new List<TcpConnection>();
+        Dump((1 << Established) | (1 << SynReceived), port, message => connections.Add(Read(message)));
+        return connections;
+    }
+
+    /// <summary>The connections that any process has open, also half-closed ones.</summary>
+    /// <param name="hasClients">The local ports whose peers matter. The other sockets get the peer 0.0.0.0:0.</param>
+    /// <exception cref="Win32Exception">The kernel does not tell.</exception>
+    public static List<EngineSocket> ReadOpen(Func<int, bool> hasClients)
+    {
+        var open = new List<EngineSocket>();
+        var unnamed = new TcpConnection(new IPEndPoint(IPAddress.Any, 0));
+        Dump(ConnectedStates, port: 0, message =>
+        {
+            if (BinaryPrimitives.ReadUInt32LittleEndian(message[InodeAt..]) is > 0 and var inode)
+            {
+                int port = BinaryPrimitives.ReadUInt16BigEndian(message[LocalPortAt..]);
+                TcpConnection connection = hasClients(port) ? Read(message) : unnamed;
+                open.Add(new EngineSocket(inode, port, connection.Remote) { SilentMs = connection.SilentMs });
+            }
+        });
+        return open;
+    }
+
+    private static void Dump(int states, int port, Action<ReadOnlySpan<byte>> add)
+    {
         using var socket = new SafeFileHandle(Socket(NetlinkFamily, RawCloseOnExec, SocketDiagnostics), ownsHandle: true);
         Check(socket.IsInvalid ? -1 : 0);
         byte[] buffer = new byte[BufferBytes];
@@ -48,18 +77,16 @@ internal static partial class TcpTable
         // A service that listens on all addresses has its IPv4 users as IPv6 connections.
         foreach (AddressFamily family in (ReadOnlySpan<AddressFamily>)[AddressFamily.InterNetwork, AddressFamily.InterNetworkV6])
         {
-            byte[] request = Request((byte)(family == AddressFamily.InterNetwork ? 2 : 10), port);
+            byte[] request = Request((byte)(family == AddressFamily.InterNetwork ? 2 : 10), states, port);
             Check(Send(socket, request, request.Length, 0));
-            while (Take(buffer.AsSpan(0, (int)Check(Receive(socket, buffer, buffer.Length, 0))), connections))
+            while (Take(buffer.AsSpan(0, (int)Check(Receive(socket, buffer, buffer.Length, 0))), add))
             {
                 // The next part of the answer.
             }
         }
-
-        return connections;
     }
 
-    private static byte[] Request(byte family, int port)
+    private static byte[] Request(byte family, int states, int port)
     {
         byte[] request = new byte[HeaderBytes + RequestBytes];
         BinaryPrimitives.WriteInt32LittleEndian(request, request.Length);
@@ -67,24 +94,25 @@ internal static partial class TcpTable
         BinaryPrimitives.WriteUInt16LittleEndian(request.AsSpan(6), RequestAll);
         Span<byte> body = request.AsSpan(HeaderBytes);
         (body[0], body[1], body[2]) = (family, (byte)ProtocolType.Tcp, WithTcpInfo);
-        BinaryPrimitives.WriteInt32LittleEndian(body[4..], (1 << Established) | (1 << SynReceived));
+        BinaryPrimitives.WriteInt32LittleEndian(body[4..], states);
         BinaryPrimitives.WriteUInt16BigEndian(body[8..], (ushort)port);
         return request;
     }
 
     /// <returns>Whether there is more to come.</returns>
-    private static bool Take(ReadOnlySpan<byte> answer, List<TcpConnection> connections)
+    private static bool Take(ReadOnlySpan<byte> answer, Action<ReadOnlySpan<byte>> add)
     {
         while (answer.Length >= HeaderBytes)
         {
             int length = BinaryPrimitives.ReadInt32LittleEndian(answer);
             ushort type = BinaryPrimitives.ReadUInt16LittleEndian(answer[4..]);
-            if (type == Done)
+            if (type == Done && BinaryPrimitives.ReadInt32LittleEndian(answer[HeaderBytes..]) >= 0)
             {
                 return false;
             }
 
-            if (type == Failure)
+            // A kernel without the module tcp_diag reports that in the last message.
+            if (type is Done or Failure)
             {
                 throw new Win32Exception(-BinaryPrimitives.ReadInt32LittleEndian(answer[HeaderBytes..]));
             }
@@ -94,7 +122,7 @@ internal static partial class TcpTable
                 throw new InvalidDataException("The kernel's TCP connection table can't be read.");
             }
 
-            connections.Add(Read(answer[HeaderBytes..length]));
+            add(answer[HeaderBytes..length]);
             answer = answer[Math.Min(answer.Length, Align(length))..];
         }
 
@@ -104,8 +132,10 @@ internal static partial class TcpTable
     private static TcpConnection Read(ReadOnlySpan<byte> message)
     {
         bool isIPv4 = message[0] == 2;
-        var address = new IPAddress(message.Slice(24, isIPv4 ? 4 : 16));
-        var remote = new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, BinaryPrimitives.ReadUInt16BigEndian(message[6..]));
+        ReadOnlySpan<byte> address = message.Slice(24, isIPv4 ? 4 : 16);
+        ReadOnlySpan<byte> mapped = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF];
+        address = address.StartsWith(mapped) ? address[mapped.Length..] : address;
+        var remote = new IPEndPoint(new IPAddress(address), BinaryPrimitives.ReadUInt16BigEndian(message[6..]));
         ReadOnlySpan<byte> info = Find(message[MessageBytes..], TcpInfo);
         return message[1] == SynReceived || info.Length < BytesAckedAt + sizeof(ulong)
             ? new TcpConnection(remote) { IsHalfOpen = message[1] == SynReceived }

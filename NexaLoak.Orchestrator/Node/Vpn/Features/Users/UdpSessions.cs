@@ -21,6 +21,7 @@ internal sealed class UdpSessions
     private readonly Dictionary<UserConnection, Session> _sessions = [];
     private readonly Dictionary<IPAddress, TimeSpan> _addresses = [];
     private Dictionary<ulong, (long Update, bool IsUdp)> _sockets = [];
+    private Dictionary<ulong, (long Update, bool IsUdp)> _previous = [];
     private long _update;
 
     /// <summary>The sessions that may be alive.</summary>
@@ -33,9 +34,13 @@ internal sealed class UdpSessions
     public void Update(IEnumerable<AccessEntry> entries, IEnumerable<(ulong Inode, bool IsUdp)> table, TimeSpan now)
     {
         long appeared = _update++ == 0 ? long.MinValue : _update;
-        _sockets = table
-            .DistinctBy(socket => socket.Inode)
-            .ToDictionary(socket => socket.Inode, socket => _sockets.GetValueOrDefault(socket.Inode, (appeared, socket.IsUdp)));
+        (_sockets, _previous) = (_previous, _sockets);
+        _sockets.Clear();
+        foreach ((ulong inode, bool isUdp) in table)
+        {
+            _sockets.TryAdd(inode, _previous.GetValueOrDefault(inode, (appeared, isUdp)));
+        }
+
         foreach (AccessEntry entry in entries.Where(entry => entry.Connection.Label.Length > 0))
         {
             Session session = _sessions.GetValueOrDefault(entry.Connection)

@@ -19,12 +19,27 @@ internal static class InboundPorts
     /// <summary>Tells whether an inbound of the config listens on a port of <c>tcp</c> or <c>udp</c>.</summary>
     public static Func<int, bool> In(JsonObject root, string network = "tcp")
     {
-        string[][] ranges =
+        (int? First, int? Last)[] ranges =
         [
             .. root.Items("inbounds").OfType<JsonObject>().Where(inbound => PublicPorts.NetworksOf(inbound).Contains(network))
-                .SelectMany(inbound => $"{inbound["port"]}".Split(',')).Select(range => range.Split('-')),
+                .SelectMany(inbound => $"{inbound["port"]}".Split(',')).Select(range => range.Split('-'))
+                .Select(ends => (Parse(ends[0]), Parse(ends[^1]))),
         ];
-        return port => ranges.Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]));
+        return Contains;
+
+        // It runs for each socket of the machine, so it allocates nothing.
+        bool Contains(int port)
+        {
+            foreach ((int? first, int? last) in ranges)
+            {
+                if (first <= port && port <= last)
+                {
+                    return true;
+                }
+            }
+
+            return false;
+        }
     }
 
     private static int? Parse(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : null;
