@@ -51,6 +51,12 @@ internal static class CheckCommands
             ? Store(fleet, server.Name, fleet.ChecksOf(server.Name) with { Applied = AppliedState.From(report) })
             : Transition.Refused(fleet, "The node is not registered, or the key's fingerprint is too long.");
 
+    /// <summary>A server reports whether its engine lacks CPU.</summary>
+    public static Transition Report(FleetData fleet, ReportOverload report, CommandOrigin origin) =>
+        fleet.NodeByRaftId(origin.Proposer) is { Name: var server }
+            ? Store(fleet, server, fleet.ChecksOf(server) with { OverloadedSinceUnixMs = report.IsOverloaded ? origin.TimeUnixMs : 0 })
+            : Transition.Refused(fleet, "The node is not registered.");
+
     /// <summary>The leader sets or clears a server's fault.</summary>
     public static Transition Judge(FleetData fleet, JudgeChecks verdict)
     {
@@ -72,7 +78,7 @@ internal static class CheckCommands
         Transition.Accepted(
             fleet with
             {
-                Checks = checks is { Results.IsEmpty: true, IsInconclusive: false, Applied: null, Fault: null }
+                Checks = checks is { Results.IsEmpty: true, IsInconclusive: false, Applied: null, Fault: null, OverloadedSinceUnixMs: 0 }
                     ? fleet.Checks.Remove(server)
                     : fleet.Checks.SetItem(server, checks),
             }

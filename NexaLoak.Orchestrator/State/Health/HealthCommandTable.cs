@@ -53,5 +53,14 @@ internal static class HealthCommandTable
                     report => new Command { ReportApplied = report.Applied }
                 )
             ),
+            FromAnyServer(
+                Kind.ReportOverload,
+                (fleet, command, origin) => CheckCommands.Report(fleet, command.ReportOverload, origin),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.Overload,
+                    command => new RelayReport { Overload = command.ReportOverload },
+                    report => new Command { ReportOverload = report.Overload }
+                )
+            ),
         ];
 }

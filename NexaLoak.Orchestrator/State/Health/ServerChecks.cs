@@ -15,6 +15,9 @@ internal sealed record ServerChecks
     /// <summary>Whether its last round was inconclusive, so that <see cref="Results"/> may be outdated.</summary>
     public bool IsInconclusive { get; init; }
 
+    /// <summary>Since when it reports that its engine lacks CPU; 0 if it does not.</summary>
+    public long OverloadedSinceUnixMs { get; init; }
+
     /// <summary>What its engine runs with; <c>null</c> before its first report.</summary>
     public AppliedState? Applied { get; init; }
 
@@ -27,6 +30,7 @@ internal sealed record ServerChecks
         {
             Results = [.. record.Results.Select(CheckResult.From)],
             IsInconclusive = record.IsInconclusive,
+            OverloadedSinceUnixMs = record.OverloadedSinceUnixMs,
             Applied = record.Applied is null ? null : AppliedState.From(record.Applied),
             Fault = record.FaultStage == CheckStage.None ? null : new CheckFault(record.FaultStage, record.FaultDetail),
         };
@@ -46,6 +50,7 @@ internal sealed record ServerChecks
             Name = server,
             Results = { Results.Select(result => result.ToRecord()) },
             IsInconclusive = IsInconclusive,
+            OverloadedSinceUnixMs = OverloadedSinceUnixMs,
             Applied = Applied?.ToReport(),
             FaultStage = Fault?.Stage ?? CheckStage.None,
             FaultDetail = Fault?.Detail ?? "",

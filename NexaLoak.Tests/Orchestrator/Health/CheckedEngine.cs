@@ -155,7 +155,15 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
         new(Settings, Host, new VpnReporter(Settings), TimeProvider.System, NullLogger<EngineSupervisor>.Instance);
 
     public EngineWatchdog Watchdog(EngineSupervisor supervisor, CheckOptions options) =>
-        new(Settings, _site, supervisor, options, TimeProvider.System, NullLogger<EngineWatchdog>.Instance);
+        new(
+            Settings,
+            _site,
+            supervisor,
+            new(new(TimeProvider.System, NullLogger<OpenSessions>.Instance), TimeProvider.System),
+            options,
+            TimeProvider.System,
+            NullLogger<EngineWatchdog>.Instance
+        );
 
     /// <summary>Repeats rounds until one has these results, since a loaded machine may cause a timeout.</summary>
     /// <param name="target">The target.</param>

@@ -84,6 +84,18 @@ public sealed class LocalCheckTests
     }
 
     [Test]
+    public void An_update_is_no_lag_for_as_long_as_it_advances()
+    {
+        var check = new AppliedUsersCheck();
+        JsonObject root = Configuration("""{ "clients": [{ "id": "${user}" }] }""");
+        HashSet<ulong> removedUser = [1];
+
+        bool[] lags = [.. ((ulong[])[0, 100, 200, 200]).Select(done => check.Run(FleetUsers.None, root, removedUser, done)!.IsFailure)];
+
+        Assert.That(lags, Is.EqualTo([false, false, false, true]));
+    }
+
+    [Test]
     public void The_engine_lags_if_the_same_user_is_wrong_twice()
     {
         var check = new AppliedUsersCheck();

@@ -27,6 +27,7 @@ public sealed class RawServerFieldsTests
         "CheckJudge",
         "CrashDetector",
         "Diagnosis",
+        "Overload",
         "ServiceElectorate",
         "ServiceJudge",
         "Suspicion",

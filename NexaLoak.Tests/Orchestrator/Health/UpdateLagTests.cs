@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
@@ -149,8 +150,9 @@ internal sealed class UpdateLagTests
         raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
         var key = RealityKey.Generate();
         var vpn = new VpnReporter(new VpnSettings(443)) { Users = FleetUsers.None, Attempt = new ConfigAttempt(1, "", key.PrivateKey) };
+        var load = new EngineLoad(new OpenSessions(_time, NullLogger<OpenSessions>.Instance), _time);
         await using RunningWork work = RunningWork.Start(
-            new AppliedReporter(vpn, raft, _log.State, new FleetProposer(raft, _time), _time, NullLogger<AppliedReporter>.Instance)
+            new AppliedReporter(vpn, load, raft, _log.State, new FleetProposer(raft, _time), _time, NullLogger<AppliedReporter>.Instance)
         );
         await UntilReportedAsync();
 
@@ -164,6 +166,16 @@ internal sealed class UpdateLagTests
 
         await UntilReportedAsync();
         Assert.That(raft.Forwarded - before, Is.AtMost(_time.GetElapsedTime(begun) / AppliedReporter.MinPause + 1));
+
+        for (int step = 0; step < 2; step++)
+        {
+            AppliedState? last = _log.State.View.Fleet.ChecksOf("n2").Applied;
+            load.OnUserUpdated();
+            await _time.AdvanceUntilAsync(() => _log.State.View.Fleet.ChecksOf("n2").Applied != last, "a long update reports its progress");
+        }
+
+        load.OnUpdateEnded();
+        await UntilReportedAsync();
 
         Task UntilReportedAsync() =>
             _time.AdvanceUntilAsync(

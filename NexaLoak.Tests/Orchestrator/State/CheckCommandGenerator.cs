@@ -11,7 +11,7 @@ internal static class CheckCommandGenerator
         from name in Gen.Elements("n1", "n2", "n3", "")
         from stage in Gen.Choose(0, 10).Select(number => (CheckStage)number)
         from detail in Gen.Elements("", "some text", "some text", "two\nlines")
-        from kind in Gen.Choose(0, 3)
+        from kind in Gen.Choose(0, 4)
         let result = new CheckResultRecord
         {
             Inbound = name,
@@ -19,7 +19,8 @@ internal static class CheckCommandGenerator
             Stage = stage,
             Detail = detail,
         }
-        select kind == 0
+        select kind == 4 ? new Command { ReportOverload = new() { IsOverloaded = detail.Length > 0 } }
+        : kind == 0
             ? new Command
             {
                 JudgeChecks = new JudgeChecks
@@ -29,8 +30,8 @@ internal static class CheckCommandGenerator
                     Detail = detail,
                 },
             }
-            : new Command
-            {
-                ReportChecks = new ReportChecks { IsInconclusive = kind == 1, Results = { result } },
-            };
+        : new Command
+        {
+            ReportChecks = new ReportChecks { IsInconclusive = kind == 1, Results = { result } },
+        };
 }

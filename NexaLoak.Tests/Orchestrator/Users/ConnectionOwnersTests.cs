@@ -141,7 +141,7 @@ public sealed class ConnectionOwnersTests
         var requests = new RecentRequests();
         requests.Update(entries, open, TimeSpan.FromMinutes(1));
 
-        DeviceUse use = requests.DevicesOf(_ => true, open, _ => 7_000, TimeSpan.FromMinutes(1)).Single();
+        DeviceUse use = requests.DevicesOf(_ => true, open.Select(one => (one, 7_000L)), TimeSpan.FromMinutes(1)).Single();
         Assert.That(((use.User, use.Device), use.IsOpen, use.IdleMs), Is.EqualTo((DeviceKey.Of(entries[1].Connection), true, 7_000L)));
 
         requests.Update([], [], TimeSpan.FromMinutes(1));
@@ -162,25 +162,5 @@ public sealed class ConnectionOwnersTests
     {
         (IReadOnlySet<ulong> inodes, int shared) = owners.SocketsOf(one => one.Label == label);
         return $"{string.Join(' ', inodes.Order())}, {shared} shared";
-    }
-
-    private sealed class ListedConnections : IEngineConnections
-    {
-        public List<UserConnection> Open { get; } = [];
-
-        public Exception? Error { get; set; }
-
-        public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches) => [.. Open.Where(matches)];
-
-        public (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections) =>
-            Error is null ? (Open.RemoveAll(connections.Contains), 0) : throw Error;
-
-        public int DisconnectAll() => throw new NotSupportedException();
-
-        public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses) => throw new NotSupportedException();
-
-        public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant) => throw new NotSupportedException();
-
-        public void Refuse(IReadOnlySet<(ulong User, uint Device)> devices) => throw new NotSupportedException();
     }
 }

@@ -98,7 +98,16 @@ internal sealed class LimitedEngine : IAsyncDisposable
 
     /// <summary>Changes the users of the running engine.</summary>
     public RunningUsers Running =>
-        _running ??= new(_settings, _site, _host, Supervisor, Sessions, TimeProvider.System, NullLogger<RunningUsers>.Instance);
+        _running ??= new(
+            _settings,
+            _site,
+            _host,
+            Supervisor,
+            Sessions,
+            new(Sessions, TimeProvider.System),
+            TimeProvider.System,
+            NullLogger<RunningUsers>.Instance
+        );
 
     private EngineSupervisor Supervisor =>
         _supervisor ??= new(_settings, _host, new VpnReporter(_settings), TimeProvider.System, NullLogger<EngineSupervisor>.Instance);

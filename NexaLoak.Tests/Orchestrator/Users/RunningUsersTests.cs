@@ -28,7 +28,16 @@ public sealed class RunningUsersTests
         await ConfigureAsync(host, users);
         using EngineSupervisor engine = Supervise(host, clock);
         var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
-        var running = new RunningUsers(Settings, SiteIn(files), host, engine, sessions, clock, NullLogger<RunningUsers>.Instance);
+        var running = new RunningUsers(
+            Settings,
+            SiteIn(files),
+            host,
+            engine,
+            sessions,
+            new(sessions, clock),
+            clock,
+            NullLogger<RunningUsers>.Instance
+        );
 
         await running.FollowAsync(users, CancellationToken.None);
         Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Is.Empty);
@@ -52,7 +61,16 @@ public sealed class RunningUsersTests
         await ConfigureAsync(host, FleetUsers.None);
         using EngineSupervisor engine = Supervise(host, clock);
         var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
-        var running = new RunningUsers(Settings, site, host, engine, sessions, clock, log.CreateLogger<RunningUsers>());
+        var running = new RunningUsers(
+            Settings,
+            site,
+            host,
+            engine,
+            sessions,
+            new(sessions, clock),
+            clock,
+            log.CreateLogger<RunningUsers>()
+        );
 
         await running.FollowAsync(OneUserForThirtyDays(), CancellationToken.None);
 

@@ -62,7 +62,16 @@ public sealed class UnsavedUsersTests
         TimeProvider time = TimeProvider.System;
         using var supervisor = new EngineSupervisor(settings, host, new VpnReporter(settings), time, NullLogger<EngineSupervisor>.Instance);
         var sessions = new OpenSessions(time, NullLogger<OpenSessions>.Instance);
-        var running = new RunningUsers(settings, site, host, supervisor, sessions, time, NullLogger<RunningUsers>.Instance);
+        var running = new RunningUsers(
+            settings,
+            site,
+            host,
+            supervisor,
+            sessions,
+            new(sessions, time),
+            time,
+            NullLogger<RunningUsers>.Instance
+        );
 
         // The node retries a call to the engine that has timed out.
         await Eventually.RepeatAsync(() => FollowAsync(changed, !isServedAtFirst), "the engine has the change");

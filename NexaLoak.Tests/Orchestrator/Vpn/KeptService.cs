@@ -30,6 +30,7 @@ internal sealed class KeptService : IAsyncDisposable
         Host = new FakeHost(engine.Folder);
         Reporter = new VpnReporter(settings);
         _service = new EngineSupervisor(settings, Host, Reporter, Time, NullLogger<EngineSupervisor>.Instance);
+        var sessions = new OpenSessions(Time, NullLogger<OpenSessions>.Instance);
         _documents = new VpnConfigController(
             site,
             new VpnConfigurator(settings, site, _launcher, new EngineShelf(settings, site, _launcher, log.State), certificate, Time),
@@ -37,7 +38,7 @@ internal sealed class KeptService : IAsyncDisposable
             Host,
             _service,
             new ConfigurationTrial(site, Host, _service),
-            new RunningUsers(settings, site, Host, _service, new OpenSessions(Time, NullLogger<OpenSessions>.Instance), Time, NullLogger<RunningUsers>.Instance),
+            new RunningUsers(settings, site, Host, _service, sessions, new(sessions, Time), Time, NullLogger<RunningUsers>.Instance),
             Reporter,
             raft,
             log.State,

@@ -62,7 +62,8 @@ internal sealed class ProbedService(FleetNode node, VpnDocument configuration, H
     /// <param name="result">What the probe showed.</param>
     /// <param name="isKnownToAnswer">Whether others know that the service answers.</param>
     /// <param name="nowUnixMs">This node's clock.</param>
-    public void Add(ProbeResult result, bool isKnownToAnswer, long nowUnixMs)
+    /// <param name="isOverloaded">Whether it is known to answer late.</param>
+    public void Add(ProbeResult result, bool isKnownToAnswer, long nowUnixMs, bool isOverloaded = false)
     {
         if (result == ProbeResult.Inconclusive)
         {
@@ -71,7 +72,7 @@ internal sealed class ProbedService(FleetNode node, VpnDocument configuration, H
 
         _answersInARow = result == ProbeResult.Success && nowUnixMs >= _answersFromUnixMs ? _answersInARow + 1 : 0;
         Answers |= _answersInARow >= options.ProbesUntilUp;
-        bool serves = result == ProbeResult.Success || (result == ProbeResult.Silence && !isKnownToAnswer && !Answers);
+        bool serves = result == ProbeResult.Success || (result == ProbeResult.Silence && (isOverloaded || !(isKnownToAnswer || Answers)));
         _hasLastProbeFailed = !serves;
         if (_hysteresis.Add(serves ? ProbeResult.Success : ProbeResult.Failure))
         {

@@ -1,8 +1,11 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Health;
@@ -12,7 +15,7 @@ namespace NexaLoak.Orchestrator.Features.Health;
 /// </summary>
 internal sealed class ServiceProber(
     IRaft raft, FleetState state, FleetProposer proposer, OwnSightings sightings, HealthOptions options, TimeProvider time,
-    ILogger<ServiceProber> logger, IProbeBudget? budget = null, EngineWatchdog? watchdog = null)
+    ILogger<ServiceProber> logger, IProbeBudget? budget = null, EngineWatchdog? watchdog = null, EngineLoad? load = null)
     : Controller(time, logger)
 {
     private readonly Dictionary<string, ProbedService> _services = new(StringComparer.Ordinal);
@@ -42,6 +45,7 @@ internal sealed class ServiceProber(
                 _services.Select(seen => KeyValuePair.Create(seen.Key, new ServiceReport(seen.Value.State, seen.Value.SinceUnixMs))),
                 _services.Where(seen => seen.Value.ResponseMs is not null).Select(seen => KeyValuePair.Create(seen.Key, seen.Value.ResponseMs!.Value)));
             Report(state.View.Fleet);
+            ReportOverload(state.View.Fleet);
         }
         while (await next.ConfigureAwait(false));
     }
@@ -50,8 +54,19 @@ internal sealed class ServiceProber(
     {
         long begun = Time.GetTimestamp();
         TimeSpan connected = TimeSpan.Zero;
-        ProbeResult result = await ServiceProbe.AskAnyAsync(
+        Task<ProbeResult> probe = ServiceProbe.AskAnyAsync(
             service.Attempts, attempt => ProbeAsync(service, () => connected = Time.GetElapsedTime(begun), attempt), stopping);
+        if (load is not null && state.View.Fleet.NodeByRaftId(raft.Id.Value)?.Name == service.Node)
+        {
+            // The watchers must learn of an overload before their own probes time out.
+            await ((Task)probe).WaitAsync(options.AnswerTimeout / 2, Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!probe.IsCompleted)
+            {
+                await load.MeasureAsync(stopping);
+            }
+        }
+
+        ProbeResult result = await probe;
         service.ResponseMs = result == ProbeResult.Success ? (uint)connected.TotalMilliseconds : null;
         return result;
     }
@@ -101,7 +116,17 @@ internal sealed class ServiceProber(
         foreach ((ProbedService service, Task<ProbeResult> result) in ended.AsEnumerable().Reverse().DistinctBy(probe => probe.Service))
         {
             bool isKnownToAnswer = fleet.Services.GetValueOrDefault(service.Node) is { Answers: true };
-            service.Add(await result.ConfigureAwait(false), isKnownToAnswer, proposer.NowUnixMs);
+            service.Add(await result.ConfigureAwait(false), isKnownToAnswer, proposer.NowUnixMs, Overload.IsReported(fleet, service.Node));
+        }
+    }
+
+    private void ReportOverload(FleetData fleet)
+    {
+        bool isOverloaded = load is { IsOverloaded: true };
+        if (fleet.NodeByRaftId(raft.Id.Value) is { } self && isOverloaded != (fleet.ChecksOf(self.Name).OverloadedSinceUnixMs > 0)
+            && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportOverload))
+        {
+            proposer.TryForward(new Command { ReportOverload = new() { IsOverloaded = isOverloaded } });
         }
     }
 

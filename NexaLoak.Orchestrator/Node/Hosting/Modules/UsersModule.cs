@@ -17,7 +17,12 @@ internal sealed class UsersModule : IFeatureModule
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
             node.OnEveryNode(
-                services => services.AddSingleton<OpenSessions>().AddSingleton<RunningUsers>().AddController<DeviceWatch>(),
+                services =>
+                    services
+                        .AddSingleton<OpenSessions>()
+                        .AddSingleton<EngineLoad>()
+                        .AddSingleton<RunningUsers>()
+                        .AddController<DeviceWatch>(),
                 StartOrder.DeviceLimits
             );
             node.OnVoters(services =>

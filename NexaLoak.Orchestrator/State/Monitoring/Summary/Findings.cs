@@ -78,6 +78,7 @@ internal static class Findings
         .. PortFindings.Of(fleet, view.NowUnixMs),
         .. AddressFindings.Of(fleet, view.NowUnixMs),
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),
+            .. Overload.Findings(fleet, view.NowUnixMs),
         .. VpnRolloutFindings.Of(fleet, view), .. RealityKeyFindings.Of(fleet),
         .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
         .. RecoveryFileFindings.Of(fleet),

@@ -113,6 +113,7 @@ internal sealed class RolloutServer : IEndToEndCheck, IHeldLinkCheck, IDomainCer
             .AddSingleton<FleetProposer>()
             .AddSingleton<ControllerRegistry>()
             .AddSingleton<OpenSessions>()
+            .AddSingleton<EngineLoad>()
             .AddSingleton<RunningUsers>()
             .BuildServiceProvider();
         await Task.WhenAll(_node.GetServices<IHostedService>().Select(service => service.StartAsync(CancellationToken.None)));

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
@@ -10,6 +11,7 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// <summary>Reports the users and the key that this server's engine runs with, until the state has them.</summary>
 internal sealed class AppliedReporter(
     VpnReporter vpn,
+    EngineLoad load,
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
@@ -24,6 +26,7 @@ internal sealed class AppliedReporter(
 
     private (AppliedState? State, long Since) _stored;
     private (string PrivateKey, string Fingerprint)? _key;
+    private bool _wasUpdating;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.ReportApplied);
@@ -37,7 +40,12 @@ internal sealed class AppliedReporter(
         }
 
         FleetData fleet = state.View.Fleet;
-        if (!raft.Status.IsReady || vpn.Users is not { } users || fleet.NodeByRaftId(raft.Id.Value) is not { Name: var self })
+
+        // The leader waits for a server whose reports keep changing. An update that ends within one interval needs no such report.
+        ulong progress = _wasUpdating ? load.UpdatedUsers : 0;
+        _wasUpdating = load.UpdatedUsers > 0;
+        ulong? digest = progress > 0 ? progress : vpn.Users?.AccessDigest;
+        if (!raft.Status.IsReady || digest is not { } users || fleet.NodeByRaftId(raft.Id.Value) is not { Name: var self })
         {
             return Task.CompletedTask;
         }
@@ -46,7 +54,7 @@ internal sealed class AppliedReporter(
         _stored = stored == _stored.State ? _stored : (stored, Time.GetTimestamp());
 
         // Until the node has applied a config since its start, the engine keeps the key that it had.
-        var applied = new AppliedState(users.AccessDigest, _key?.Fingerprint ?? stored?.RealityKey ?? "");
+        var applied = new AppliedState(users, _key?.Fingerprint ?? stored?.RealityKey ?? "");
         if (applied != stored && (stored is null || Time.GetElapsedTime(_stored.Since) >= MinPause))
         {
             proposer.TryForward(new Command { ReportApplied = applied.ToReport() });

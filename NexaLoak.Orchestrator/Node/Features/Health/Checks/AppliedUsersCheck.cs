@@ -13,14 +13,16 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 internal sealed class AppliedUsersCheck
 {
     private HashSet<ulong> _differing = [];
+    private ulong _progress;
     private (FleetUsers Users, IReadOnlySet<ulong>? Applied) _checked = (FleetUsers.None, null);
 
     /// <summary>Fails if the same user was wrong in the previous round too: changes that keep coming are no lag.</summary>
     /// <param name="users">The fleet's users.</param>
     /// <param name="root">The engine's configuration.</param>
     /// <param name="applied">The numbers of the users in it.</param>
+    /// <param name="progress">How far a running update has come; 0 for none. One that advances is no lag either.</param>
     /// <returns><c>null</c> if the configuration has no place for the fleet's users.</returns>
-    public CheckResult? Run(FleetUsers users, JsonObject root, IReadOnlySet<ulong> applied)
+    public CheckResult? Run(FleetUsers users, JsonObject root, IReadOnlySet<ulong> applied, ulong progress = 0)
     {
         string[] groups = [.. UserSeat.In(root).Select(seat => seat.Group).Distinct()];
         if (groups.Length == 0)
@@ -40,8 +42,8 @@ internal sealed class AppliedUsersCheck
                     : applied.Contains(number)
             ),
         ];
-        bool lags = differing.Overlaps(_differing);
-        (_differing, _checked) = (differing, (users, applied));
+        bool lags = differing.Overlaps(_differing) && (progress == 0 || progress == _progress);
+        (_differing, _checked, _progress) = (differing, (users, applied), progress);
         return lags
             ? new CheckResult("", CheckResult.Users, CheckStage.Users, "the engine has not applied a user change")
             : new CheckResult("", CheckResult.Users);

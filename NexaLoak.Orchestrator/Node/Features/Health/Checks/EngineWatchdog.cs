@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -15,6 +16,7 @@ internal sealed partial class EngineWatchdog(
     VpnSettings settings,
     VpnSite site,
     EngineSupervisor supervisor,
+    EngineLoad load,
     CheckOptions options,
     TimeProvider time,
     ILogger<EngineWatchdog> logger
@@ -43,7 +45,8 @@ internal sealed partial class EngineWatchdog(
         );
         bool isStarved = await StallMeter.IsStarvedDuringAsync(probe, Time);
         ProbeResult result = await probe;
-        bool needsRestart = _detector.Add(isStarved && result == ProbeResult.Silence ? ProbeResult.Inconclusive : result);
+        bool isLate = result == ProbeResult.Silence && (isStarved || await load.MeasureAsync(cancellationToken));
+        bool needsRestart = _detector.Add(isLate ? ProbeResult.Inconclusive : result);
         if (_detector.IsHung || result == ProbeResult.Success)
         {
             _result = _detector.IsHung

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
@@ -5,7 +6,13 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 
 /// <summary>All checks of a server that runs its own engine. Not thread-safe.</summary>
-internal sealed class LocalChecks(EndToEndCheck inbounds, EngineWatchdog watchdog, RunningConfiguration configuration, CheckClient client)
+internal sealed class LocalChecks(
+    EndToEndCheck inbounds,
+    EngineWatchdog watchdog,
+    RunningConfiguration configuration,
+    CheckClient client,
+    EngineLoad load
+)
 {
     private readonly AppliedUsersCheck _users = new();
 
@@ -15,10 +22,16 @@ internal sealed class LocalChecks(EndToEndCheck inbounds, EngineWatchdog watchdo
     {
         CheckResult? applied = CheckUsers(users);
         CheckRound round = await inbounds.RunRoundAsync(sampling, cancellationToken);
+
+        // The later stages are reached only if the engine answers in time, so overload does not hide them.
+        bool isLate =
+            round.Results.Any(result => result is { Stage: CheckStage.Handshake or CheckStage.Authentication, IsAdvisory: false })
+            && await load.MeasureAsync(cancellationToken);
         return client.IsPaused
             ? null
             : round with
             {
+                IsInconclusive = round.IsInconclusive || isLate,
                 Results = [.. ((CheckResult?[])[watchdog.Result, applied]).OfType<CheckResult>(), .. round.Results],
             };
     }
@@ -27,7 +40,7 @@ internal sealed class LocalChecks(EndToEndCheck inbounds, EngineWatchdog watchdo
     {
         try
         {
-            return configuration.Read() is var (root, applied) ? _users.Run(users, root, applied) : null;
+            return configuration.Read() is var (root, applied) ? _users.Run(users, root, applied, load.UpdatedUsers) : null;
         }
         catch (OperatorException error)
         {

@@ -39,6 +39,7 @@ internal sealed class ChildConnections : IEngineConnections
     private HashSet<IPEndPoint> _filtered = [];
     private volatile Refusal? _refusal;
     private bool _hasRefusedConnections;
+    private long _lastRequestTicks;
 
     /// <param name="engine">The engine, just started.</param>
     /// <param name="ports">Its ports, from <see cref="ReadPorts"/>.</param>
@@ -69,6 +70,12 @@ internal sealed class ChildConnections : IEngineConnections
             return new ListenerPorts([]);
         }
     }
+
+    /// <inheritdoc/>
+    public CpuTime ReadCpuTime() => CpuTime.Of(_engine.Pid);
+
+    /// <inheritdoc/>
+    public Task<TimeSpan> SinceLastRequestAsync() => Task.FromResult(Now - TimeSpan.FromTicks(Volatile.Read(ref _lastRequestTicks)));
 
     /// <inheritdoc/>
     public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches)
@@ -104,7 +111,7 @@ internal sealed class ChildConnections : IEngineConnections
 
     /// <inheritdoc/>
     public int DisconnectAll() =>
-        ReadTable("tcp") is [_, ..] open ? EngineSockets.Break(_engine.Pid, open.Select(socket => socket.Inode).ToHashSet()) : 0;
+        ReadTcp() is [_, ..] open ? EngineSockets.Break(_engine.Pid, open.Select(socket => socket.Inode).ToHashSet()) : 0;
 
     /// <inheritdoc/>
     public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses)
@@ -126,10 +133,8 @@ internal sealed class ChildConnections : IEngineConnections
                 return [];
             }
 
-            // A connection that is not in the table, such as one through a proxy, counts as active.
             Update();
-            ILookup<IPEndPoint, long> silentMs = TcpTable.Read(port: 0).ToLookup(one => one.Remote, one => (long)one.SilentMs);
-            return _requests.DevicesOf(isMeant, _owners.Open, client => silentMs[client].DefaultIfEmpty().Min(), Now);
+            return _requests.DevicesOf(isMeant, _owners.Silences(), Now);
         }
     }
 
@@ -147,6 +152,7 @@ internal sealed class ChildConnections : IEngineConnections
         {
             bool staysOpen = IsRefused(entry.Connection) && !TryBreak(entry);
             _entries.Enqueue(entry);
+            Volatile.Write(ref _lastRequestTicks, entry.Time.Ticks);
             if (staysOpen)
             {
                 Volatile.Write(ref _hasRefusedConnections, true);
@@ -233,7 +239,7 @@ internal sealed class ChildConnections : IEngineConnections
     private void Update()
     {
         AccessEntry[] entries = [.. _entries];
-        IReadOnlyList<EngineSocket> tcp = ReadTable("tcp");
+        IReadOnlyList<EngineSocket> tcp = ReadTcp();
         _owners.Update(entries.Where(entry => !entry.IsDatagram), tcp, Now);
         _requests.Update(entries, _owners.Known, Now);
         if (_ports.HasUdp)
@@ -241,7 +247,7 @@ internal sealed class ChildConnections : IEngineConnections
             IEnumerable<EngineSocket> udp = ReadTable("udp").Where(socket => !_ports.ContainsUdp(socket.Port));
             _udp.Update(
                 entries.Where(_ports.MayBeUdp),
-                [.. tcp.Select(socket => (socket.Inode, false)), .. udp.Select(socket => (socket.Inode, true))],
+                tcp.Select(socket => (socket.Inode, false)).Concat(udp.Select(socket => (socket.Inode, true))),
                 Now
             );
         }
@@ -266,6 +272,19 @@ internal sealed class ChildConnections : IEngineConnections
         }
 
         _filtered = blocked;
+    }
+
+    private IReadOnlyList<EngineSocket> ReadTcp()
+    {
+        try
+        {
+            return _engine.Exited.IsCompleted ? [] : TcpTable.ReadOpen(_ports.Contains);
+        }
+        catch (Win32Exception)
+        {
+            // Some container kernels have only the text table, which costs several times as much.
+            return ReadTable("tcp");
+        }
     }
 
     private IReadOnlyList<EngineSocket> ReadTable(string protocol) =>

@@ -17,11 +17,26 @@ internal sealed class ConnectionOwners(ListenerPorts ports)
     /// <summary>Whether no socket is tracked.</summary>
     public bool IsEmpty => _sockets.Count == 0;
 
-    /// <summary>The connections of the fleet's users, as of the last update. Some may have ended since.</summary>
+    /// <summary>The connections of the fleet's users, as of the last update. Some may have ended since, or appear twice.</summary>
     public IEnumerable<UserConnection> Known => UsersOf(_sockets.Values);
 
     /// <summary>Those that were open at the last update.</summary>
-    public IEnumerable<UserConnection> Open => UsersOf(_sockets.Values.Where(socket => socket.IsListed));
+    public IEnumerable<UserConnection> Open => UsersOf(_sockets.Values.Where(socket => socket.IsListed)).Distinct();
+
+    /// <summary>The same with each client's silence, once for each socket. A client behind a proxy counts as active.</summary>
+    public IEnumerable<(UserConnection Connection, long SilentMs)> Silences()
+    {
+        foreach (Tracked socket in _sockets.Values)
+        {
+            foreach (UserConnection owner in socket.Owners)
+            {
+                if (socket.IsListed && owner.Label.Length > 0)
+                {
+                    yield return (owner, socket.IsNamed ? socket.SilentMs : 0);
+                }
+            }
+        }
+    }
 
     /// <summary>Attributes requests to sockets, and forgets the sockets that have closed.</summary>
     /// <param name="entries">The requests since the last update.</param>
@@ -30,9 +45,12 @@ internal sealed class ConnectionOwners(ListenerPorts ports)
     public void Update(IEnumerable<AccessEntry> entries, IEnumerable<EngineSocket> table, TimeSpan now)
     {
         Tracked[] open = Track(table, now);
-        ILookup<IPEndPoint, Tracked> byPeer = open.ToLookup(socket => socket.Socket.Peer);
+        AccessEntry[] requests = [.. entries];
+        HashSet<IPEndPoint> clients = [.. requests.Select(entry => entry.Connection.Client)];
+        ILookup<IPEndPoint, Tracked> byPeer = open.Where(socket => clients.Contains(socket.Socket.Peer))
+            .ToLookup(socket => socket.Socket.Peer);
         List<AccessEntry> hidden = [];
-        foreach (AccessEntry entry in entries)
+        foreach (AccessEntry entry in requests)
         {
             // A client can use one source port for two inbounds.
             Tracked[] named = [.. byPeer[entry.Connection.Client]];
@@ -67,7 +85,7 @@ internal sealed class ConnectionOwners(ListenerPorts ports)
     }
 
     private static IEnumerable<UserConnection> UsersOf(IEnumerable<Tracked> sockets) =>
-        sockets.SelectMany(socket => socket.Owners).Where(owner => owner.Label.Length > 0).Distinct();
+        sockets.SelectMany(socket => socket.Owners).Where(owner => owner.Label.Length > 0);
 
     private void Guess(List<AccessEntry> hidden, Tracked[] open)
     {
@@ -91,24 +109,20 @@ internal sealed class ConnectionOwners(ListenerPorts ports)
     // The kernel's table is no atomic snapshot, so a socket is forgotten only when it is missing twice.
     private Tracked[] Track(IEnumerable<EngineSocket> table, TimeSpan now)
     {
-        Dictionary<ulong, EngineSocket> listed = table
-            .Where(socket => ports.Contains(socket.Port))
-            .DistinctBy(socket => socket.Inode)
-            .ToDictionary(socket => socket.Inode);
-        foreach ((ulong inode, Tracked socket) in _sockets)
+        foreach (Tracked socket in _sockets.Values)
         {
-            bool isListed = listed.Remove(inode);
-            if (!isListed && !socket.IsListed)
-            {
-                _sockets.Remove(inode);
-            }
-
-            socket.IsListed = isListed;
+            socket.Missed++;
         }
 
-        foreach ((ulong inode, EngineSocket socket) in listed)
+        foreach (EngineSocket socket in table.Where(socket => ports.Contains(socket.Port)))
         {
-            _sockets[inode] = new Tracked(socket, now);
+            Tracked tracked = _sockets.GetValueOrDefault(socket.Inode) ?? (_sockets[socket.Inode] = new Tracked(socket, now));
+            (tracked.Missed, tracked.SilentMs) = (0, socket.SilentMs);
+        }
+
+        foreach ((ulong inode, _) in _sockets.Where(socket => socket.Value.Missed > 1))
+        {
+            _sockets.Remove(inode);
         }
 
         return [.. _sockets.Values.Where(socket => socket.IsListed)];
@@ -122,7 +136,12 @@ internal sealed class ConnectionOwners(ListenerPorts ports)
 
         public HashSet<UserConnection> Owners { get; } = [];
 
-        public bool IsListed { get; set; } = true;
+        /// <summary>How many tables in a row have lacked it.</summary>
+        public int Missed { get; set; }
+
+        public bool IsListed => Missed == 0;
+
+        public uint SilentMs { get; set; }
 
         /// <summary>Whether the log has named its peer. Its owners are then certain.</summary>
         public bool IsNamed { get; private set; }

@@ -8,8 +8,15 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// The connections of an engine in the data plane. The data plane reads the access log even while no node runs, and it ends connections
 /// itself, because a kernel with Yama lets only an ancestor of the engine do that.
 /// </summary>
-internal sealed class DataPlaneConnections(DataPlaneClient dataPlane) : IEngineConnections
+internal sealed class DataPlaneConnections(DataPlaneClient dataPlane, int pid) : IEngineConnections
 {
+    /// <inheritdoc/>
+    public CpuTime ReadCpuTime() => CpuTime.Of(pid);
+
+    /// <inheritdoc/>
+    public async Task<TimeSpan> SinceLastRequestAsync() =>
+        TimeSpan.FromMilliseconds((await dataPlane.DescribeAsync(DataPlaneClient.Engine)).SinceRequestMs);
+
     /// <inheritdoc/>
     public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches) =>
         [.. ConnectionsIn(List(devices: false)).Where(matches)];

@@ -41,12 +41,15 @@ internal sealed class EngineUsers : IDisposable
 
     /// <summary>Makes one change. Making it twice does no harm.</summary>
     /// <exception cref="RpcException">The engine does not answer, or can't do it.</exception>
-    public async Task ApplyAsync(UserChange change, CancellationToken cancellationToken)
+    public Task ApplyAsync(UserChange change, CancellationToken cancellationToken) => ApplyAsync(change, Patience, cancellationToken);
+
+    /// <summary>The same with another timeout.</summary>
+    public async Task ApplyAsync(UserChange change, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Xray would list a Shadowsocks user twice, and a removal would leave one.
         if (change.Seat is { Protocol: "shadowsocks" })
         {
-            await ApplyAsync(change with { Seat = null }, cancellationToken);
+            await ApplyAsync(change with { Seat = null }, timeout, cancellationToken);
         }
 
         TypedMessage operation = change.Seat is { } seat
@@ -54,7 +57,8 @@ internal sealed class EngineUsers : IDisposable
             : Typed("app.proxyman.command.RemoveUserOperation", new RemoveUserOperation { Email = change.Label });
         try
         {
-            await _client.AlterInboundAsync(new AlterInboundRequest { Tag = change.Inbound, Operation = operation }, deadline: DateTime.UtcNow + Patience, cancellationToken: cancellationToken);
+            var request = new AlterInboundRequest { Tag = change.Inbound, Operation = operation };
+            await _client.AlterInboundAsync(request, deadline: DateTime.UtcNow + timeout, cancellationToken: cancellationToken);
         }
         catch (RpcException refusal) when (refusal.Status.Detail.Contains(change.Seat is null ? "not found" : "already exists", StringComparison.OrdinalIgnoreCase))
         {

@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Users;
@@ -6,6 +7,12 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <summary>The connections of the fleet's users to a running engine.</summary>
 internal interface IEngineConnections
 {
+    /// <summary>The CPU time of the engine's process.</summary>
+    CpuTime ReadCpuTime();
+
+    /// <summary>How long ago the engine last accepted a client's request.</summary>
+    Task<TimeSpan> SinceLastRequestAsync();
+
     /// <summary>The open connections that match.</summary>
     IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches);
 

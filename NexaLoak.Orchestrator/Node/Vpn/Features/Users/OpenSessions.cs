@@ -23,6 +23,9 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         set => Volatile.Write(ref field, value);
     } = _ => false;
 
+    /// <summary>The running engine; <c>null</c> if it has stopped, or runs as a unit of its own.</summary>
+    public IEngineConnections? Engine => _connections;
+
     /// <summary>The latest failure to list or close connections since the previous call; <c>null</c> if there was none.</summary>
     public Exception? TakeError() => Interlocked.Exchange(ref _error, null);
 

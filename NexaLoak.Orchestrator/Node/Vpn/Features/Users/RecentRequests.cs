@@ -34,12 +34,11 @@ internal sealed class RecentRequests
     /// <summary>The devices of some users, given the open connections and how long the peer of each has been silent.</summary>
     public IReadOnlyList<DeviceUse> DevicesOf(
         Func<ulong, bool> isMeant,
-        IEnumerable<UserConnection> open,
-        Func<IPEndPoint, long> silentMs,
+        IEnumerable<(UserConnection Connection, long SilentMs)> open,
         TimeSpan now
     )
     {
-        ILookup<(ulong, IPAddress), long> silences = open.ToLookup(SourceOf, connection => silentMs(connection.Client));
+        ILookup<(ulong, IPAddress), long> silences = open.ToLookup(one => SourceOf(one.Connection), one => one.SilentMs);
         return
         [
             .. from source in _latest.Keys

@@ -9,10 +9,14 @@ using NexaLoak.Orchestrator.Fleet.Users;
 namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>Lets users into a service that runs, and out of it, without a restart: that would cut all others off.</summary>
-internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, IServiceHost host, EngineSupervisor service, OpenSessions sessions, TimeProvider time, ILogger<RunningUsers> logger)
+internal sealed partial class RunningUsers(
+    VpnSettings settings, VpnSite site, IServiceHost host, EngineSupervisor service, OpenSessions sessions, EngineLoad load,
+    TimeProvider time, ILogger<RunningUsers> logger)
 {
     // The engine takes one a call. Many on their way together cost both sides a fraction of what they do one by one.
     private const int AtOnce = 64;
+
+    private static readonly TimeSpan OverloadedTimeout = TimeSpan.FromMinutes(2);
 
     // The labels that were changed in the engine, but not in its file: on a full disk, the file no longer shows what the engine has.
     private readonly HashSet<string> _unsaved = new(StringComparer.Ordinal);
@@ -55,7 +59,11 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
             UserChange[] changes =
             [
                 .. (known is null ? CompareWithFile(users, now) : users.AccessChangesSince(known, _doneAtUnixMs, now))
-                    .SelectMany(user => user.Added is null ? Removals(inbounds, user.Label) : Additions(inbounds, user.Label, user.Added)),
+                    .SelectMany(user => user.Added is null ? Removals(inbounds, user.Label) : Additions(inbounds, user.Label, user.Added))
+
+                    // In a long update, every user gets the first inbound before any gets a reserve.
+                    .GroupBy(change => change.Inbound)
+                    .SelectMany(inbound => inbound),
             ];
             var kept = new KeptAccess(_root, users, now);
             sessions.Keeps = connection => kept.Allows(connection.Label, connection.Inbound);
@@ -76,6 +84,10 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
                 _told = error.Message;
                 LogNotChanged(host.File, error.Message);
             }
+        }
+        finally
+        {
+            load.OnUpdateEnded();
         }
     }
 
@@ -128,8 +140,10 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
             sessions.Admit(added.Label);
         }
 
+        // An update that keeps failing, as on a full disk, makes no progress by being repeated.
+        bool isProgress = _unsaved.Count == 0;
         _unsaved.UnionWith(changes.Select(change => change.Label));
-        bool isTold = await TryTellAsync(type, changes, stopping);
+        bool isTold = await TryTellAsync(type, changes, isProgress, stopping);
         try
         {
             await host.ConfigureAsync(configuration, stopping);
@@ -151,7 +165,7 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
         }
     }
 
-    private async Task<bool> TryTellAsync(EngineKind type, IReadOnlyList<UserChange> changes, CancellationToken stopping)
+    private async Task<bool> TryTellAsync(EngineKind type, IReadOnlyList<UserChange> changes, bool isProgress, CancellationToken stopping)
     {
         using var engine = new EngineUsers(type, site.UsersSocket);
         try
@@ -159,7 +173,15 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
             // Who changes seats leaves the old one first.
             foreach (IGrouping<bool, UserChange> kind in changes.GroupBy(change => change.Seat is not null).OrderBy(kind => kind.Key))
             {
-                await Parallel.ForEachAsync(kind, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping }, async (change, end) => await engine.ApplyAsync(change, end));
+                var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping };
+                await Parallel.ForEachAsync(kind, parallel, async (change, end) =>
+                {
+                    await ApplyAsync(engine, change, end);
+                    if (isProgress)
+                    {
+                        load.OnUserUpdated();
+                    }
+                });
             }
 
             return true;
@@ -169,6 +191,24 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
             stopping.ThrowIfCancellationRequested();
             LogNotTold(RpcErrors.Describe(error));
             return false;
+        }
+    }
+
+    // A failed update restarts the engine, which would make all users of an overloaded one reconnect.
+    private async Task ApplyAsync(EngineUsers engine, UserChange change, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await engine.ApplyAsync(change, cancellationToken);
+        }
+        catch (RpcException error) when (error.StatusCode is StatusCode.DeadlineExceeded)
+        {
+            if (!await load.MeasureAsync(cancellationToken))
+            {
+                throw;
+            }
+
+            await engine.ApplyAsync(change, OverloadedTimeout, cancellationToken);
         }
     }
 

@@ -66,7 +66,7 @@ internal sealed class DataPlaneHost(
         }
 
         string configuration = UserLists.ReadFile(File);
-        sessions.Follow(new DataPlaneConnections(dataPlane));
+        sessions.Follow(new DataPlaneConnections(dataPlane, engine.Pid));
         await meter.ResumeAsync(engine.Note, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         if (ParseLabel(engine.Label) is not (var hash, var program) || hash != Hash(configuration))
         {
@@ -160,7 +160,7 @@ internal sealed class DataPlaneHost(
     private void Follow(int pid)
     {
         _record.Write(pid);
-        sessions.Follow(new DataPlaneConnections(dataPlane));
+        sessions.Follow(new DataPlaneConnections(dataPlane, pid));
         _isRunning = true;
     }
 

@@ -39,6 +39,7 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
             LastLine = new ProgramOutcome(false, _log.Diagnostics(_process.LastLines)).LastLine,
             Label = _label,
             Note = Note,
+            SinceRequestMs = (long)(await _connections.SinceLastRequestAsync()).TotalMilliseconds,
         };
     }
 

@@ -1,0 +1,27 @@
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Health;
+
+/// <summary>Servers that work, but answer late. Removing one from DNS would move its load to the next.</summary>
+internal static class Overload
+{
+    // A wave of reconnections is over long before.
+    private const long LimitMs = 5 * TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>Whether a server says so. One that the leader has lost could not withdraw its report, so that does not count.</summary>
+    public static bool IsReported(FleetData fleet, string server) =>
+        fleet.ChecksOf(server).OverloadedSinceUnixMs > 0
+        && fleet.Nodes.GetValueOrDefault(server) is { Control: not ControlState.Unreachable };
+
+    public static IEnumerable<Verdict> Findings(FleetData fleet, long nowUnixMs) =>
+        from server in fleet.Checks.Keys
+        where IsReported(fleet, server)
+        select new Wait(
+            Message.Of("lacks_cpu", $"{server:server} lacks CPU"),
+            fleet.ChecksOf(server).OverloadedSinceUnixMs,
+            Message.Of("serves_slowly", $"It serves its users slowly, and does not leave DNS for that."),
+            LimitMs,
+            Message.Of("add_capacity", $"Add a server with {Advised.JoinServer():join}. A restart would only add to the load.")
+        ).At(nowUnixMs);
+}

@@ -1,0 +1,35 @@
+using System.Net;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Tests.Orchestrator.Users;
+
+/// <summary>An engine whose connections and counters a test sets.</summary>
+internal sealed class ListedConnections : IEngineConnections
+{
+    public List<UserConnection> Open { get; } = [];
+
+    public Exception? Error { get; set; }
+
+    public CpuTime Cpu { get; set; }
+
+    public TimeSpan SinceLastRequest { get; set; }
+
+    public CpuTime ReadCpuTime() => Cpu;
+
+    public Task<TimeSpan> SinceLastRequestAsync() => Task.FromResult(SinceLastRequest);
+
+    public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches) => [.. Open.Where(matches)];
+
+    public (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections) =>
+        Error is null ? (Open.RemoveAll(connections.Contains), 0) : throw Error;
+
+    public int DisconnectAll() => throw new NotSupportedException();
+
+    public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses) => throw new NotSupportedException();
+
+    public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant) => throw new NotSupportedException();
+
+    public void Refuse(IReadOnlySet<(ulong User, uint Device)> devices) => throw new NotSupportedException();
+}
