@@ -28,7 +28,7 @@ internal static class Suggestions
         (["maintenance", "cordon"], ["drain"]),
         (["user", "client", "clients", "subscription"], ["users"]),
         (["link", "links", "qr", "url", "subscription"], ["show", "users show"]),
-        (["search", "find", "online"], ["list"]),
+        (["search", "find", "online", "top", "expiring", "expired"], ["list"]),
         (["quota", "limit"], ["edit", "users edit"]),
         (["nodes"], ["servers"]),
         (["health"], ["status"]),
@@ -77,7 +77,6 @@ internal static class Suggestions
         ["scope", "read-only", "readonly", "role", "permissions"],
         ["state", "status", "expired", "disabled", "active"],
         ["search", "filter", "grep", "user", "name"],
-        ["yes", "force", "f"],
     ];
 
     /// <summary>The full name of the command that a word below <paramref name="parent"/> resembles; <c>null</c> for none.</summary>
@@ -129,6 +128,7 @@ internal static class Suggestions
         {
             "tail" or "n" or "lines" or "last" or "limit" when isListing => $"{command.FullName()} … | tail",
             "search" or "filter" or "grep" or "user" or "server" or "since" when isListing => $"{command.FullName()} … | grep TEXT",
+            "check" or "status" or "list" or "show" => Synonym(command, "show") is { } view && view != command ? view.FullName() : null,
             "follow" or "f" or "watch" when isListing => $"watch {command.FullName()} …",
             _ => command.Name is "enable" or "disable" && editor is not null && ForOption(editor, word) is { } option
                 ? $"{editor.FullName()} {option}"

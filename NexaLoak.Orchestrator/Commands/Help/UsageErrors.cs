@@ -39,7 +39,7 @@ internal static class UsageErrors
             && Positionals(parsed).Select(SecretNameRules.Meant).FirstOrDefault() is { } secret
         )
         {
-            return $"Nothing was stored. Did you mean 'nexaloak secrets set {secret}'? If the name is your own, put '--' before it.";
+            return $"Nothing was stored. Did you mean 'nexaloak secrets set {secret}'? Put a name of your own last, after '--'.";
         }
 
         if (MistypedArgument(parsed) is { } mistyped)

@@ -44,6 +44,8 @@ public sealed class SuggestionTests
     [TestCase("admin audit --user alice", "nexaloak admin audit … | grep TEXT")]
     [TestCase("secrets set cloudflare-token --file token", "nexaloak secrets set cloudflare")]
     [TestCase("incidents", "nexaloak alerts history")]
+    [TestCase("upgrade --check", "nexaloak upgrade show")]
+    [TestCase("users top", "nexaloak users list")]
     [TestCase("status --jsno", "--json")]
     [TestCase("status -json", "--json")]
     [TestCase("users add alice --qouta=5GB", "--quota")]
