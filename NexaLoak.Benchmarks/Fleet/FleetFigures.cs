@@ -8,8 +8,8 @@ using NexaLoak.Orchestrator.Demo.Processes;
 namespace NexaLoak.Benchmarks.Fleet;
 
 /// <summary>
-/// What a node costs and how fast it is there: real <c>nexaloak node serve</c> processes on loopback, timed from outside.
-/// <c>fleet [--nodes N] [--rounds N] [--idle SECONDS] [--program FILE]</c>
+/// How fast a node starts: real <c>nexaloak node serve</c> processes on loopback, timed from outside.
+/// <c>fleet [--nodes N] [--rounds N] [--program FILE]</c>
 /// </summary>
 internal static class FleetFigures
 {
@@ -20,7 +20,7 @@ internal static class FleetFigures
     {
         if (Read(args) is not { } options)
         {
-            await Console.Error.WriteLineAsync("Usage: fleet [--nodes 1..9] [--rounds 1..100] [--idle SECONDS, 1..3600] [--program FILE]");
+            await Console.Error.WriteLineAsync("Usage: fleet [--nodes 1..9] [--rounds 1..100] [--program FILE]");
             return 2;
         }
 
@@ -31,15 +31,13 @@ internal static class FleetFigures
             Console.WriteLine($"round {round + 1} of {options.Rounds}: {figures[^1]}");
         }
 
-        Console.WriteLine($"{options.Nodes} nodes, {options.Rounds} rounds, {options.Idle.TotalSeconds} s idle; median (least to most):");
+        Console.WriteLine($"{options.Nodes} nodes, {options.Rounds} rounds; median (least to most):");
         Print("one node's start to its API's answer, others idle", "ms", figures.Select(round => round.StartMs));
         Print("all nodes' start at once to the first leader", "ms", figures.Select(round => round.FirstLeaderMs));
-        Print("idle node: resident memory", "MiB", figures.SelectMany(round => round.ResidentMiB));
-        Print("idle node: share of one core", "%", figures.SelectMany(round => round.CpuPercent));
         return 0;
     }
 
-    private static async Task<FleetRound> MeasureAsync((int Nodes, int Rounds, TimeSpan Idle, string? Program) options)
+    private static async Task<FleetRound> MeasureAsync((int Nodes, int Rounds, string? Program) options)
     {
         await using var scratch = new ScratchFolder();
         await using CloudflareEmulator emulator = await CloudflareEmulator.StartAsync(
@@ -57,9 +55,7 @@ internal static class FleetFigures
             await Task.Delay(Settling);
             nodes[^1].Kill();
             double start = await nodes[^1].StartAsync("healthz");
-            await Task.Delay(Settling);
-            double[] cpu = await Task.WhenAll(nodes.Select(node => node.CpuPercentAsync(options.Idle)));
-            return new FleetRound(start, firstLeader, [.. nodes.Select(node => node.ResidentMiB)], cpu);
+            return new FleetRound(start, firstLeader);
         }
         finally
         {
@@ -75,9 +71,9 @@ internal static class FleetFigures
             CultureInfo.InvariantCulture, $"  {what,-52} {sorted[sorted.Length / 2],8:0.0} {unit} ({sorted[0]:0.0} to {sorted[^1]:0.0})"));
     }
 
-    private static (int Nodes, int Rounds, TimeSpan Idle, string? Program)? Read(string[] args)
+    private static (int Nodes, int Rounds, string? Program)? Read(string[] args)
     {
-        (int nodes, int rounds, int idle) = (5, 5, 30);
+        (int nodes, int rounds) = (5, 5);
         string? program = null;
         for (int i = 0; i + 1 < args.Length; i += 2)
         {
@@ -90,9 +86,6 @@ internal static class FleetFigures
                 case "--rounds" when known && value <= 100:
                     rounds = value;
                     break;
-                case "--idle" when known && value <= 3600:
-                    idle = value;
-                    break;
                 case "--program":
                     program = Path.GetFullPath(args[i + 1]);
                     break;
@@ -101,6 +94,6 @@ internal static class FleetFigures
             }
         }
 
-        return args.Length % 2 == 0 ? (nodes, rounds, TimeSpan.FromSeconds(idle), program) : null;
+        return args.Length % 2 == 0 ? (nodes, rounds, program) : null;
     }
 }
