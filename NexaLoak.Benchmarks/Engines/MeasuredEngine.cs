@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
@@ -85,11 +84,7 @@ internal sealed class MeasuredEngine(Engine engine, EngineTransport transport, D
         await (_server?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 
-    // In nanoseconds for each thread. /proc/PID/stat has only hundredths of a second.
-    private double CpuSeconds() =>
-        Directory
-            .GetDirectories($"/proc/{_server!.Pid}/task")
-            .Sum(thread => long.Parse(File.ReadAllText($"{thread}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture)) / 1e9;
+    private double CpuSeconds() => CpuTime.Of(_server!.Pid).Running.TotalSeconds;
 
     private async Task<SslStream> ConnectAsync()
     {

@@ -14,7 +14,7 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <summary>Changes and lists the users of an engine that runs.</summary>
 internal sealed class EngineUsers : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly Method<OnlineUsersRequest, OnlineUsersResponse> ListOnline = new(
         MethodType.Unary,
@@ -41,7 +41,7 @@ internal sealed class EngineUsers : IDisposable
 
     /// <summary>Makes one change. Making it twice does no harm.</summary>
     /// <exception cref="RpcException">The engine does not answer, or can't do it.</exception>
-    public Task ApplyAsync(UserChange change, CancellationToken cancellationToken) => ApplyAsync(change, Patience, cancellationToken);
+    public Task ApplyAsync(UserChange change, CancellationToken cancellationToken) => ApplyAsync(change, CallTimeout, cancellationToken);
 
     /// <summary>The same with another timeout.</summary>
     public async Task ApplyAsync(UserChange change, TimeSpan timeout, CancellationToken cancellationToken)
@@ -72,7 +72,7 @@ internal sealed class EngineUsers : IDisposable
     {
         try
         {
-            var options = new CallOptions(deadline: DateTime.UtcNow + Patience, cancellationToken: cancellationToken);
+            var options = new CallOptions(deadline: DateTime.UtcNow + CallTimeout, cancellationToken: cancellationToken);
             OnlineUsersResponse online = await _channel.CreateCallInvoker().AsyncUnaryCall(ListOnline, null, options, new());
             return
             [
