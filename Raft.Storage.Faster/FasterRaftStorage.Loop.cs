@@ -58,6 +58,7 @@ public sealed partial class FasterRaftStorage
         _syncFailures.ThrowIfAny();
         _listener!.OnPersisted(_batch[^1].Write.Sequence);
         _batch.Clear();
+        _filler?.FillAfter(_committer.Until);
         _files.PrepareNext();
     }
 

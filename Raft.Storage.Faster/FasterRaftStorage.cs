@@ -56,6 +56,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
     private List<QueuedWrite> _batch = [];
     private LogId _newestSnapshot;
     private IStorageListener? _listener;
+    private FirstFileFiller? _filler;
     private Thread? _thread;
     private ulong _lastSequence;
     private bool _closing;
@@ -131,7 +132,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         try
         {
             var asked = new LogGeometry(BitOperations.Log2((uint)options.PageBytes), BitOperations.Log2((uint)options.SegmentBytes));
-            MarkerFile marker = Own(DirectoryOwnership.OpenMarker(disk, options, asked));
+            MarkerFile marker = Own(DirectoryOwnership.OpenMarker(disk, options, asked, out bool isUnwritten));
             if (marker.Current.Geometry != asked)
             {
                 logger.GeometryKept(options.Directory, marker.Current.Geometry.PageBytes, marker.Current.Geometry.SegmentBytes);
@@ -143,13 +144,16 @@ public sealed partial class FasterRaftStorage : IRaftStorage
             SegmentFiles files = Own(new SegmentFiles(disk, marker.Current.Geometry, spares));
             files.OpenExisting();
             ReadOnlyMemory<byte> identity = IdentityFile.Read(disk);
-            DirectoryReading read = Recoverer.Recover(disk, files, marker, logger);
+            DirectoryReading read = Recoverer.Recover(disk, files, marker, isUnwritten, logger);
             DirectoryOwnership.Adopt(disk, marker.Current, options);
             Committer committer = Own(new Committer(files, marker, read.Log.Starts, remover, spares, options.MemoryBytes));
             Checkpoint last = read.Log.Last;
             logger.Opened(options.Directory, last.LastIndex - last.Base.Index, last.LastIndex, last.HardState.Term, marker.Current.Incarnation);
             return new FasterRaftStorage(
-                disk, files, marker, read, identity, committer, remover, spares, syncFailures, options.Threads, logger);
+                disk, files, marker, read, identity, committer, remover, spares, syncFailures, options.Threads, logger)
+            {
+                _filler = isUnwritten ? new FirstFileFiller(files) : null,
+            };
         }
         catch
         {

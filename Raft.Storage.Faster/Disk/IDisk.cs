@@ -18,6 +18,10 @@ internal interface IDisk : IDisposable
     /// <summary>Begins a file of zeros. A leftover of that name is replaced.</summary>
     INewFile Begin(string name, long length);
 
+    /// <summary>Durably creates a file that reads as zeros and has its disk space, without writing it.</summary>
+    /// <returns>False if the file system cannot do that, or is full. The caller then uses <see cref="Begin"/>.</returns>
+    bool TryAllocate(string name, long length) => false;
+
     /// <summary>
     /// Creates an empty file that grows as it is written. Its name is durable only after <see cref="SyncDirectory"/>. A leftover is emptied.
     /// </summary>

@@ -49,6 +49,9 @@ internal static partial class Libc
     /// <summary>Whether this user can write to a file or a directory. False on a read-only file system.</summary>
     public static bool MayWrite(string path) => Access(path, WriteAccess) == 0;
 
+    /// <summary>Extends an empty file with disk space that reads as zeros.</summary>
+    public static bool TryAllocate(SafeFileHandle file, long length) => FAllocate(file, mode: 0, offset: 0, length) == 0;
+
     /// <summary>Deallocates a file's first bytes, which then read as zeros. Does nothing if the file system does not support it.</summary>
     public static void PunchHole(SafeFileHandle file, string path, long length)
     {

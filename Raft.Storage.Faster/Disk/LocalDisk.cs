@@ -58,6 +58,19 @@ internal sealed class LocalDisk : IDisk
         }
     }
 
+    public bool TryAllocate(string name, long length)
+    {
+        using LocalFile file = CreateFile(name);
+        if (!file.TryAllocate(length))
+        {
+            return false;
+        }
+
+        file.SyncAll();
+        SyncDirectory();
+        return true;
+    }
+
     public IDiskFile CreateEmpty(string name) => CreateFile(name);
 
     public void Rename(string from, string to) => File.Move(PathOf(from), PathOf(to), overwrite: true);

@@ -86,6 +86,8 @@ internal sealed class LocalFile : IDiskFile
     /// <summary>What to do about an error of the system.</summary>
     public static string Remedy(int error) => error is NoSpace or NoQuota or DiskFull ? "Make room on the disk" : "Check the disk";
 
+    public bool TryAllocate(long length) => UsesLibc && Libc.TryAllocate(_handle, length);
+
     public void BeginWriteback(long offset, long length)
     {
         if (UsesLibc)

@@ -12,13 +12,18 @@ namespace Raft.Storage.Faster.Recovery;
 internal static class DirectoryOwnership
 {
     /// <summary>Reads the marker, or creates the directory's first files and marker.</summary>
+    /// <param name="disk">The directory.</param>
+    /// <param name="options">Names the owner.</param>
+    /// <param name="geometry">The sizes for a new log.</param>
+    /// <param name="isUnwritten">Whether this call allocated the first file without filling it.</param>
     /// <exception cref="StorageOpenException">The directory is another node's.</exception>
     /// <exception cref="StorageCorruptedException">The marker is missing or damaged although there is data, or the owner's file is damaged.</exception>
-    public static MarkerFile OpenMarker(IDisk disk, FasterStorageOptions options, LogGeometry geometry)
+    public static MarkerFile OpenMarker(IDisk disk, FasterStorageOptions options, LogGeometry geometry, out bool isUnwritten)
     {
+        isUnwritten = false;
         if (!disk.List().Contains(MarkerFile.Name))
         {
-            CreateFirstFiles(disk, options.Identity, geometry);
+            CreateFirstFiles(disk, options.Identity, geometry, out isUnwritten);
         }
 
         MarkerFile marker = MarkerFile.Open(disk);
@@ -67,7 +72,7 @@ internal static class DirectoryOwnership
             + $"Use this node's own directory, or an empty one. If this is its own, {otherwise}.");
     }
 
-    private static void CreateFirstFiles(IDisk disk, string identity, LogGeometry geometry)
+    private static void CreateFirstFiles(IDisk disk, string identity, LogGeometry geometry, out bool isUnwritten)
     {
         // Without a marker there may be what a crash left of this very method: a first file of nothing but zeros.
         if (DirectoryReading.FindDataWithoutMarker(disk) is StorageFinding damage)
@@ -79,7 +84,11 @@ internal static class DirectoryOwnership
         {
             first.OpenExisting();
             first.DeleteFrom(0);
-            first.Ensure(0);
+            isUnwritten = geometry.SegmentBytes > SegmentFile.PartBytes && disk.TryAllocate(SegmentFiles.NameOf(0), geometry.SegmentBytes);
+            if (!isUnwritten)
+            {
+                first.Ensure(0);
+            }
         }
 
         uint salt = (uint)RandomNumberGenerator.GetInt32(int.MaxValue);

@@ -34,12 +34,12 @@ internal sealed class DirectoryReading
     /// <summary>Why a node must not start from this; empty when it may.</summary>
     public IReadOnlyList<StorageFinding> Damage => _damage;
 
-    /// <summary>Reads the directory that <paramref name="marker"/> describes.</summary>
-    public static DirectoryReading Read(IDisk disk, SegmentFiles files, Marker marker)
+    /// <summary>Reads the directory that <paramref name="marker"/> describes. A log that was just allocated has no tail to inspect.</summary>
+    public static DirectoryReading Read(IDisk disk, SegmentFiles files, Marker marker, bool isUnwritten = false)
     {
         LogScanner log = LogScanner.Scan(files, marker);
         var reading = new DirectoryReading(log, log.Last.Commit < marker.Checkpoint.Commit ? marker.Checkpoint : log.Last);
-        if (log.Damage.Count == 0)
+        if (log.Damage.Count == 0 && !isUnwritten)
         {
             reading.InspectTail(files, marker.Salt);
         }

@@ -13,13 +13,13 @@ internal static class Recoverer
     /// Reads the log and its snapshot, cuts off a commit that a crash interrupted, marks the result as a new incarnation, and deletes what it does not need.
     /// </summary>
     /// <exception cref="StorageCorruptedException">The log or the snapshot is damaged. Nothing was changed.</exception>
-    public static DirectoryReading Recover(IDisk disk, SegmentFiles files, MarkerFile marker, ILogger logger)
+    public static DirectoryReading Recover(IDisk disk, SegmentFiles files, MarkerFile marker, bool isUnwritten, ILogger logger)
     {
         Marker known = marker.Current;
         DirectoryReading read;
         do
         {
-            read = DirectoryReading.Read(disk, files, known);
+            read = DirectoryReading.Read(disk, files, known, isUnwritten);
             if (read.Damage.Count > 0)
             {
                 throw read.Damage[0].ToException();

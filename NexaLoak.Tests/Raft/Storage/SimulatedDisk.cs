@@ -51,6 +51,12 @@ internal sealed class SimulatedDisk : IDisk
 
     public INewFile Begin(string name, long length) => new NewFile(this, name, length);
 
+    public bool TryAllocate(string name, long length)
+    {
+        Publish(name, new byte[length]);
+        return true;
+    }
+
     public IDiskFile CreateEmpty(string name)
     {
         Check(DiskOperation.Create, name);
