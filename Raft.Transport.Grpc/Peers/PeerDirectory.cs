@@ -57,9 +57,10 @@ internal sealed class PeerDirectory : IAsyncDisposable
         lock (_gate)
         {
             _listener = listener;
-            foreach (PeerSender sender in _senders.Values)
+            foreach ((NodeId peer, PeerSender sender) in _senders)
             {
-                sender.Start(listener);
+                // Otherwise an election waits for two TLS handshakes in turn: that of the request, and that of the response.
+                sender.Start(listener, connectsEarly: _members.IsVoter(_self.Identity.NodeId) && _members.IsVoter(peer));
             }
         }
     }

@@ -28,9 +28,10 @@ internal sealed class PeerSender(LocalNode self, NodeId peer, Uri address) : IAs
 
     /// <summary>Begins to send.</summary>
     /// <param name="listener">Told when messages were lost, and when the peer has ended.</param>
-    public void Start(ITransportListener listener)
+    /// <param name="connectsEarly">Whether the main lane connects before there is anything to send.</param>
+    public void Start(ITransportListener listener, bool connectsEarly = false)
     {
-        _messages.Start(listener);
+        _messages.Start(listener, connectsEarly);
         _snapshots.Start(listener);
     }
 
