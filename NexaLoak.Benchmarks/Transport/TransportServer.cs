@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -20,6 +21,9 @@ internal static class TransportServer
         WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
         builder.Logging.ClearProviders();
         builder.Services.AddSingleton(transport);
+
+        // As in the server that AddRaft starts.
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(LargeBlocks.Instance);
         builder.WebHost.ConfigureKestrel(kestrel => kestrel.ListenRaft(endPoint, authentication));
         WebApplication server = builder.Build();
         server.MapRaft();

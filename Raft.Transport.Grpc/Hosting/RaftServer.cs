@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Http;
@@ -46,6 +47,7 @@ internal sealed class RaftServer(
                 kestrel.ListenRaft(endPoint, credentials);
             });
         builder.Services.AddRoutingCore().AddSingleton(transport).AddSingleton(application.GetRequiredService<ILoggerFactory>());
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(LargeBlocks.Instance);
         _services = builder.Services.BuildServiceProvider();
         RequestDelegate pipeline = new ApplicationBuilder(_services)
             .UseRouting()
