@@ -21,7 +21,7 @@ internal static class ServiceProbe
         try
         {
             using var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
-            if (!await IsInTimeAsync(token => socket.ConnectAsync(target, token), options.ProbeTimeout, time, cancellationToken).ConfigureAwait(false))
+            if (!await ConnectsAsync(socket, target, options.ProbeTimeout, time, cancellationToken))
             {
                 return ProbeResult.Failure;
             }
@@ -48,7 +48,7 @@ internal static class ServiceProbe
             using var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
             socket.LingerState = new LingerOption(enable: true, seconds: 0);
             socket.SetRawSocketOption((int)SocketOptionLevel.Tcp, TcpQuickAck, BitConverter.GetBytes(0));
-            if (!await IsInTimeAsync(token => socket.ConnectAsync(target, token), options.ProbeTimeout, time, cancellationToken))
+            if (!await ConnectsAsync(socket, target, options.ProbeTimeout, time, cancellationToken))
             {
                 return ProbeResult.Failure;
             }
@@ -88,7 +88,7 @@ internal static class ServiceProbe
         try
         {
             socket.Shutdown(SocketShutdown.Send);
-            return await IsInTimeAsync(ReceiveAsync, timeout, time, cancellationToken).ConfigureAwait(false);
+            return await IsInTimeAsync(ReceiveAsync, () => socket.Poll(0, SelectMode.SelectRead), timeout, time, cancellationToken);
         }
         catch (SocketException)
         {
@@ -99,14 +99,25 @@ internal static class ServiceProbe
         async ValueTask ReceiveAsync(CancellationToken token) => await socket.ReceiveAsync(new byte[1], token).ConfigureAwait(false);
     }
 
+    private static Task<bool> ConnectsAsync(Socket socket, EndPoint target, TimeSpan timeout, TimeProvider time, CancellationToken stop) =>
+        IsInTimeAsync(token => socket.ConnectAsync(target, token), () => socket.Poll(0, SelectMode.SelectWrite), timeout, time, stop);
+
+    // In a process that lacks CPU, the timer can overtake an answer that came in time, so the kernel is asked before giving up.
     private static async Task<bool> IsInTimeAsync(
-        Func<CancellationToken, ValueTask> step, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+        Func<CancellationToken, ValueTask> step, Func<bool> isReady, TimeSpan timeout, TimeProvider time,
+        CancellationToken cancellationToken)
     {
-        using var deadline = new CancellationTokenSource(timeout, time);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancellationToken);
+        using var abort = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         try
         {
-            await step(either.Token).ConfigureAwait(false);
+            Task pending = step(abort.Token).AsTask();
+            await pending.WaitAsync(timeout, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!pending.IsCompleted && !cancellationToken.IsCancellationRequested && !isReady())
+            {
+                await abort.CancelAsync();
+            }
+
+            await pending;
             return true;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
