@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -214,6 +215,12 @@ internal static class BanCommands
         ImmutableSortedDictionary<string, Reach>.Builder next = servers.ToBuilder();
         foreach (ReachSight sight in report.Sights)
         {
+            // An observer cannot tell a late answer from a block. Users' connections are judged by lost packets, so they still count.
+            if (sight.Reach != ReachClass.Ok && report.Source != Observer.Connections && Overload.IsReported(fleet, sight.Node))
+            {
+                continue;
+            }
+
             if (fleet.Nodes.TryGetValue(sight.Node, out FleetNode? node) && node.Address == sight.Address && Enum.IsDefined(sight.Reach))
             {
                 // Rounds in which only the name or port was blocked have reached the address, so they do not count toward its ban.

@@ -36,6 +36,21 @@ public sealed class BanVerdictTests
     }
 
     [Test]
+    public void Failed_tests_of_an_overloaded_server_count_only_once_the_overload_has_ended()
+    {
+        var fleet = new BannedFleet();
+        foreach (bool isOverloaded in (bool[])[true, false])
+        {
+            fleet.State.Send(new Command { ReportOverload = new() { IsOverloaded = isOverloaded } }, 2);
+            fleet.Round(Three, 2);
+            fleet.Round(Three, 2);
+            Assert.That(fleet.Banned, Is.Empty);
+            fleet.Round(Three, 2);
+            Assert.That(fleet.Banned, isOverloaded ? Is.Empty : Is.EqualTo([2]));
+        }
+    }
+
+    [Test]
     public void A_server_without_contact_to_the_leader_is_tested_while_others_reach_its_port([Values] bool answers)
     {
         var fleet = new BannedFleet(servers: 2);

@@ -53,6 +53,15 @@ internal sealed class RelayProber(
     {
         long begun = Time.GetTimestamp();
         bool isOpen = await check.GetsThroughAsync(new IPEndPoint(IPAddress.Parse(relay.EntryAddress), relay.Ports[0].Public), stopping).ConfigureAwait(false);
+        FleetData fleet = state.View.Fleet;
+        if (!isOpen && (Overload.IsReported(fleet, relay.Entry) || Overload.IsReported(fleet, relay.Exit)))
+        {
+            // The answer may only be late, and closing the relay would move its load to the next one.
+            _failures[relay.Number] = 0;
+            await Task.Delay(Rest, Time, stopping);
+            return;
+        }
+
         int failures = isOpen ? 0 : _failures.GetValueOrDefault(relay.Number) + 1;
         _failures[relay.Number] = failures;
         if (failures is 0 or >= FailuresUntilShut)

@@ -16,11 +16,13 @@ internal sealed class ReserveTesterTests : IReserveProbe
     private volatile bool _isOpen;
 
     [Test]
-    public async Task The_closed_ports_of_the_other_servers_are_recorded_until_they_open()
+    public async Task The_closed_ports_of_the_other_servers_are_recorded_until_they_open([Values] bool isOneOverloaded)
     {
         FakeLog log = RolloutLog.Create(servers: 3);
         log.Require(new Command { SetVoters = new SetVoters { RaftIds = { 1, 2, 3 } } });
         log.SetDocument(PathFleet.Preset);
+        log.Send(new Command { ReportOverload = new() { IsOverloaded = isOneOverloaded } }, 3);
+        _isOpen = false;
         var time = new ManualTimeProvider();
         var raft = new FakeRaft(log, id: 1);
         raft.Lead(1);
@@ -30,7 +32,8 @@ internal sealed class ReserveTesterTests : IReserveProbe
             new ReserveTester(paths, this, raft, log.State, new FleetProposer(raft, time), time, NullLogger<ReserveTester>.Instance)
         );
 
-        await time.AdvanceUntilAsync(() => Closed().SequenceEqual(["n2 2087/udp", "n3 2087/udp"]), "the closed ports are recorded");
+        string[] expected = isOneOverloaded ? ["n2 2087/udp"] : ["n2 2087/udp", "n3 2087/udp"];
+        await time.AdvanceUntilAsync(() => Closed().SequenceEqual(expected), "the closed ports are recorded");
         _isOpen = true;
         await time.AdvanceUntilAsync(() => !Closed().Any(), "the ports are open");
 

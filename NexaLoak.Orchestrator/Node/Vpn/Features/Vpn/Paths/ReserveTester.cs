@@ -45,6 +45,7 @@ internal sealed class ReserveTester(
             .. from node in fleet.Nodes.Values
             where status.IsReady && (reserves.Length > 0 || !fleet.PathsOf(node.Name).ClosedPorts.IsEmpty)
             where fleet.Server(node) is { Works: true, IsConnected: true, HasPublicAddress: true }
+            where !Overload.IsReported(fleet, node.Name)
             where fleet.DocumentOn(node.Name).Version == fleet.Vpn.Version
             where OutsideTester.Of(fleet, node, status.Leader.Value)?.RaftId == raft.Id.Value
             select node,
