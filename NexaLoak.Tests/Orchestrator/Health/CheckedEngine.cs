@@ -159,7 +159,7 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
             Settings,
             _site,
             supervisor,
-            new(new(TimeProvider.System, NullLogger<OpenSessions>.Instance), TimeProvider.System),
+            new(new(TimeProvider.System, NullLogger<OpenSessions>.Instance), TimeProvider.System, NullLogger<EngineLoad>.Instance),
             options,
             TimeProvider.System,
             NullLogger<EngineWatchdog>.Instance

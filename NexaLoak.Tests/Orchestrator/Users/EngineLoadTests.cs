@@ -17,7 +17,7 @@ internal sealed class EngineLoadTests
     {
         var sessions = new OpenSessions(_time, NullLogger<OpenSessions>.Instance);
         sessions.Follow(_engine);
-        _load = new EngineLoad(sessions, _time);
+        _load = new EngineLoad(sessions, _time, NullLogger<EngineLoad>.Instance);
     }
 
     [Test]
@@ -32,6 +32,11 @@ internal sealed class EngineLoadTests
 
     [Test]
     public async Task An_engine_with_CPU_to_spare_is_not() => Assert.That(await MeasureAsync(running: 0.3, waiting: 0.1), Is.False);
+
+    [TestCase(0.2, true)]
+    [TestCase(0, false)]
+    public async Task Time_that_the_hypervisor_withholds_counts_for_an_engine_that_runs(double running, bool expected) =>
+        Assert.That(await MeasureAsync(running, waiting: 0, stolen: 0.7), Is.EqualTo(expected));
 
     [Test]
     public async Task A_hang_ends_the_overload_at_once()
@@ -53,11 +58,11 @@ internal sealed class EngineLoadTests
         Assert.That(await MeasureAsync(running: 1, waiting: 1), Is.True);
     }
 
-    private Task<bool> MeasureAsync(double running, double waiting)
+    private Task<bool> MeasureAsync(double running, double waiting, double stolen = 0)
     {
         _engine.Cpu = default;
         Task<bool> measured = _load.MeasureAsync(CancellationToken.None);
-        _engine.Cpu = new(running * EngineLoad.Sample, waiting * EngineLoad.Sample);
+        _engine.Cpu = new(running * EngineLoad.Sample, waiting * EngineLoad.Sample, stolen * EngineLoad.Sample);
         _time.Advance(EngineLoad.Sample);
         return measured;
     }

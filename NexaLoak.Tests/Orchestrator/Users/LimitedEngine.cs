@@ -104,7 +104,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
             _host,
             Supervisor,
             Sessions,
-            new(Sessions, TimeProvider.System),
+            new(Sessions, TimeProvider.System, NullLogger<EngineLoad>.Instance),
             TimeProvider.System,
             NullLogger<RunningUsers>.Instance
         );

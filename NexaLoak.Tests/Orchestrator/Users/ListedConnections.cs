@@ -14,9 +14,12 @@ internal sealed class ListedConnections : IEngineConnections
 
     public CpuTime Cpu { get; set; }
 
+    /// <summary>Whether it waits for CPU all the time.</summary>
+    public bool IsStarved { get; init; }
+
     public TimeSpan SinceLastRequest { get; set; }
 
-    public CpuTime ReadCpuTime() => Cpu;
+    public CpuTime ReadCpuTime() => IsStarved ? Cpu with { Waiting = TimeProvider.System.GetElapsedTime(0) } : Cpu;
 
     public Task<TimeSpan> SinceLastRequestAsync() => Task.FromResult(SinceLastRequest);
 

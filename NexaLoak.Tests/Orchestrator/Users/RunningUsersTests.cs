@@ -34,7 +34,7 @@ public sealed class RunningUsersTests
             host,
             engine,
             sessions,
-            new(sessions, clock),
+            new(sessions, clock, NullLogger<EngineLoad>.Instance),
             clock,
             NullLogger<RunningUsers>.Instance
         );
@@ -67,7 +67,7 @@ public sealed class RunningUsersTests
             host,
             engine,
             sessions,
-            new(sessions, clock),
+            new(sessions, clock, NullLogger<EngineLoad>.Instance),
             clock,
             log.CreateLogger<RunningUsers>()
         );
@@ -75,6 +75,30 @@ public sealed class RunningUsersTests
         await running.FollowAsync(OneUserForThirtyDays(), CancellationToken.None);
 
         Assert.That(log.Warnings, Has.One.EndsWith("the live update failed: The request timed out."));
+    }
+
+    [Test]
+    public async Task An_overloaded_engine_that_misses_the_timeout_is_asked_again_and_not_restarted()
+    {
+        using var files = new FleetFiles();
+        using var log = new LogSink();
+        TimeProvider clock = TimeProvider.System;
+        VpnSite site = SiteIn(files);
+        var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
+        sessions.Follow(new ListedConnections { IsStarved = true });
+        var load = new EngineLoad(sessions, clock, log.CreateLogger<EngineLoad>());
+        await using IAsyncDisposable api = await UsersApiMock.StartAsync(site.UsersSocket, (_, aborted) =>
+            load.IsOverloaded ? Task.CompletedTask : Task.Delay(Timeout.Infinite, aborted)
+        );
+        await using var host = new FakeHost(files.Root);
+        await ConfigureAsync(host, FleetUsers.None);
+        using EngineSupervisor engine = Supervise(host, clock);
+        var running = new RunningUsers(Settings, site, host, engine, sessions, load, clock, log.CreateLogger<RunningUsers>());
+
+        await running.FollowAsync(OneUserForThirtyDays(), CancellationToken.None);
+
+        Assert.That(log.Warnings, Is.Empty);
+        Assert.That(log.Informations, Has.One.EqualTo("Updated VPN users: 1 added, 0 removed."));
     }
 
     private static FleetUsers OneUserForThirtyDays()

@@ -2,18 +2,11 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Demo.Emulators;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Users;
-using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
@@ -22,8 +15,6 @@ namespace NexaLoak.Tests.Orchestrator.Users;
 /// <summary>User changes that reach the running engine, while a full disk keeps them out of its config file.</summary>
 public sealed class UnsavedUsersTests
 {
-    private const int FrameHeaderBytes = 5;
-
     [TestCase(false, TestName = "A_user_who_is_added_and_removed_on_a_full_disk_loses_access")]
     [TestCase(true, TestName = "A_user_who_is_removed_and_added_on_a_full_disk_regains_access")]
     public async Task A_change_that_is_undone_on_a_full_disk_is_undone_in_the_engine(bool isServedAtFirst)
@@ -58,7 +49,11 @@ public sealed class UnsavedUsersTests
         var settings = new VpnSettings(443) { Run = VpnRun.Child };
         var site = new VpnSite("n1", IPAddress.Loopback, folder.FullName, folder.FullName, []) { UsersSocket = folder.File("users.sock") };
         var isAccepted = new ConcurrentQueue<bool>();
-        await using WebApplication engine = await StartEngineAsync(site.UsersSocket, isAccepted);
+        await using WebApplication engine = await UsersApiMock.StartAsync(site.UsersSocket, (request, _) =>
+        {
+            isAccepted.Enqueue(request.Operation.Type.EndsWith("AddUserOperation", StringComparison.Ordinal));
+            return Task.CompletedTask;
+        });
         TimeProvider time = TimeProvider.System;
         using var supervisor = new EngineSupervisor(settings, host, new VpnReporter(settings), time, NullLogger<EngineSupervisor>.Instance);
         var sessions = new OpenSessions(time, NullLogger<OpenSessions>.Instance);
@@ -68,7 +63,7 @@ public sealed class UnsavedUsersTests
             host,
             supervisor,
             sessions,
-            new(sessions, time),
+            new(sessions, time, NullLogger<EngineLoad>.Instance),
             time,
             NullLogger<RunningUsers>.Instance
         );
@@ -86,28 +81,5 @@ public sealed class UnsavedUsersTests
             await running.FollowAsync(users, CancellationToken.None);
             return !isAccepted.IsEmpty && isAccepted.Last() == expected;
         }
-    }
-
-    // Answers the engine's gRPC call, and records whether it added or removed the user.
-    private static async Task<WebApplication> StartEngineAsync(string socket, ConcurrentQueue<bool> isAccepted)
-    {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
-        builder
-            .WebHost.UseKestrelCore()
-            .ConfigureKestrel(kestrel => kestrel.ListenUnixSocket(socket, listen => listen.Protocols = HttpProtocols.Http2));
-        WebApplication app = builder.Build();
-        app.Run(async context =>
-        {
-            using var body = new MemoryStream();
-            await context.Request.Body.CopyToAsync(body);
-            AlterInboundRequest request = AlterInboundRequest.Parser.ParseFrom(body.ToArray()[FrameHeaderBytes..]);
-            isAccepted.Enqueue(request.Operation.Type.EndsWith("AddUserOperation", StringComparison.Ordinal));
-            context.Response.ContentType = "application/grpc";
-            await context.Response.Body.WriteAsync(new byte[FrameHeaderBytes]);
-            context.Response.AppendTrailer("grpc-status", "0");
-        });
-        await app.StartAsync();
-        return app;
     }
 }

@@ -38,7 +38,9 @@ internal sealed class KeptService : IAsyncDisposable
             Host,
             _service,
             new ConfigurationTrial(site, Host, _service),
-            new RunningUsers(settings, site, Host, _service, sessions, new(sessions, Time), Time, NullLogger<RunningUsers>.Instance),
+            new RunningUsers(
+                settings, site, Host, _service, sessions, new(sessions, Time, NullLogger<EngineLoad>.Instance), Time,
+                NullLogger<RunningUsers>.Instance),
             Reporter,
             raft,
             log.State,

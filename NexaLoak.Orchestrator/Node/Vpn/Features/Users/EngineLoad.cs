@@ -1,9 +1,10 @@
+using Microsoft.Extensions.Logging;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>Tells an engine that answers late because it lacks CPU from one that hangs. Thread-safe.</summary>
-internal sealed class EngineLoad(OpenSessions sessions, TimeProvider time)
+internal sealed partial class EngineLoad(OpenSessions sessions, TimeProvider time, ILogger<EngineLoad> logger)
 {
     /// <summary>The duration of a measurement. It spans several periods of a CPU quota.</summary>
     public static readonly TimeSpan Sample = TimeSpan.FromMilliseconds(500);
@@ -48,25 +49,39 @@ internal sealed class EngineLoad(OpenSessions sessions, TimeProvider time)
         }
 
         (TimeSpan begun, CpuTime before) = (Now, engine.ReadCpuTime());
-        Task<TimeSpan> sinceRequest = engine.SinceLastRequestAsync();
+        Task<bool> serves = ServesAsync(engine);
         await Task.Delay(Sample, time, cancellationToken);
         (TimeSpan elapsed, CpuTime after) = (Now - begun, engine.ReadCpuTime());
         (double running, double waiting) = ((after.Running - before.Running) / elapsed, (after.Waiting - before.Waiting) / elapsed);
+        double withheld = waiting + ((after.Stolen - before.Stolen) / elapsed);
 
         // The data plane shares the CPU, and waiting for its answer would take longer than the watchers do.
-        bool works =
-            Now.Ticks < Volatile.Read(ref _updatedUntilTicks)
-            || !sinceRequest.IsCompleted
-            || (sinceRequest.IsCompletedSuccessfully && await sinceRequest < Memory);
+        bool works = Now.Ticks < Volatile.Read(ref _updatedUntilTicks) || !serves.IsCompleted || await serves;
         if (!works || running + waiting < IdleShare)
         {
             Volatile.Write(ref _overloadedUntilTicks, 0);
         }
-        else if (waiting >= WaitingShare || running + waiting >= SaturatedShare * Environment.ProcessorCount)
+        else if (withheld >= WaitingShare || running + withheld >= SaturatedShare * Environment.ProcessorCount)
         {
             Volatile.Write(ref _overloadedUntilTicks, (Now + Memory).Ticks);
         }
 
         return IsOverloaded;
     }
+
+    private async Task<bool> ServesAsync(IEngineConnections engine)
+    {
+        try
+        {
+            return await engine.SinceLastRequestAsync() < Memory;
+        }
+        catch (OperatorException error)
+        {
+            LogNotMeasured(error.Message);
+            return false;
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "Cannot tell whether the VPN engine is overloaded: {Reason}")]
+    private partial void LogNotMeasured(string reason);
 }
