@@ -210,8 +210,12 @@ public sealed class KeyRotationTests
         Assert.That(RealityKeys.From(Fleet.RealityKeys.ToRecord()).Compromised, Is.EqualTo(Fleet.RealityKeys.Compromised));
     }
 
-    private string SentTo(string server) =>
-        SessionSecrets.Read(new ExtractFeed(server, new FakeRaft(_log), new KeyLog(_log)).Next(_log.State.View)!)[SecretNames.RealityKey];
+    private string SentTo(string server)
+    {
+        SessionNews news = new ExtractFeed(server, new FakeRaft(_log), new KeyLog(_log)).Next(_log.State.View)!;
+        Assert.That(news.RealityKey, Is.EqualTo(SessionSecrets.Read(news)[SecretNames.RealityKey]), "earlier versions get the same");
+        return news.RealityKey;
+    }
 
     private void ReportLocal(int server, RealityKey key, ulong version = 1) =>
         _log.Require(

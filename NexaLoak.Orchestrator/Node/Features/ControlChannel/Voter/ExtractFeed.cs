@@ -102,7 +102,7 @@ internal sealed class ExtractFeed(string server, IRaft raft, IRevisionSecrets se
         };
         if (!IsDeniedSecrets(fleet))
         {
-            SessionSecrets.Write(news, secrets.On(server, fleet), fleet);
+            SessionSecrets.Write(news, secrets.On(server, fleet));
         }
 
         byte[] bytes = news.ToByteArray();
