@@ -58,6 +58,17 @@ internal sealed class EngineLoadTests
         Assert.That(await MeasureAsync(running: 1, waiting: 1), Is.True);
     }
 
+    [Test]
+    public async Task While_the_data_plane_is_late_its_last_answer_counts([Values] bool served)
+    {
+        _engine.SinceLastRequest = served ? TimeSpan.Zero : EngineLoad.Memory;
+        await MeasureAsync(running: 0.1, waiting: 0.9);
+
+        _engine.IsLate = true;
+
+        Assert.That(await MeasureAsync(running: 0.1, waiting: 0.9), Is.EqualTo(served));
+    }
+
     private Task<bool> MeasureAsync(double running, double waiting, double stolen = 0)
     {
         _engine.Cpu = default;

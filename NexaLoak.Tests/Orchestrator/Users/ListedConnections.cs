@@ -14,14 +14,17 @@ internal sealed class ListedConnections : IEngineConnections
 
     public CpuTime Cpu { get; set; }
 
-    /// <summary>Whether it waits for CPU all the time.</summary>
-    public bool IsStarved { get; init; }
+    /// <summary>If set, it waits for CPU for all of this clock's time.</summary>
+    public TimeProvider? StarvedBy { get; init; }
+
+    /// <summary>Whether the data plane fails to answer in time.</summary>
+    public bool IsLate { get; set; }
 
     public TimeSpan SinceLastRequest { get; set; }
 
-    public CpuTime ReadCpuTime() => IsStarved ? Cpu with { Waiting = TimeProvider.System.GetElapsedTime(0) } : Cpu;
+    public CpuTime ReadCpuTime() => StarvedBy is { } clock ? Cpu with { Waiting = clock.GetElapsedTime(0) } : Cpu;
 
-    public Task<TimeSpan> SinceLastRequestAsync() => Task.FromResult(SinceLastRequest);
+    public Task<TimeSpan> SinceLastRequestAsync() => IsLate ? new TaskCompletionSource<TimeSpan>().Task : Task.FromResult(SinceLastRequest);
 
     public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches) => [.. Open.Where(matches)];
 

@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Tests.Orchestrator.Clock;
+using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
@@ -85,7 +86,7 @@ public sealed class RunningUsersTests
         TimeProvider clock = TimeProvider.System;
         VpnSite site = SiteIn(files);
         var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
-        sessions.Follow(new ListedConnections { IsStarved = true });
+        sessions.Follow(new ListedConnections { StarvedBy = clock });
         var load = new EngineLoad(sessions, clock, log.CreateLogger<EngineLoad>());
         await using IAsyncDisposable api = await UsersApiMock.StartAsync(site.UsersSocket, (_, aborted) =>
             load.IsOverloaded ? Task.CompletedTask : Task.Delay(Timeout.Infinite, aborted)
@@ -99,6 +100,40 @@ public sealed class RunningUsersTests
 
         Assert.That(log.Warnings, Is.Empty);
         Assert.That(log.Informations, Has.One.EqualTo("Updated VPN users: 1 added, 0 removed."));
+    }
+
+    [Test]
+    public async Task An_engine_that_is_still_starting_gets_the_change_without_another_restart()
+    {
+        using var files = new FleetFiles();
+        using var log = new LogSink();
+        var clock = new ManualTimeProvider();
+        VpnSite site = SiteIn(files);
+        await using var host = new FakeHost(files.Root);
+        await ConfigureAsync(host, FleetUsers.None);
+        EngineSupervisor engine = Supervise(host, clock);
+        await using var supervising = RunningWork.Start(engine);
+        engine.Start();
+        await Eventually.Holds(() => engine.Runs == 1, "the engine starts");
+        var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
+        var load = new EngineLoad(sessions, clock, log.CreateLogger<EngineLoad>());
+        var running = new RunningUsers(Settings, site, host, engine, sessions, load, TimeProvider.System, log.CreateLogger<RunningUsers>());
+        using var starting = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        starting.Bind(new UnixDomainSocketEndPoint(site.UsersSocket));
+        starting.Listen();
+
+        Task update = running.FollowAsync(OneUserForThirtyDays(), CancellationToken.None);
+        for (int reset = 0; reset < 5; reset++)
+        {
+            (await starting.AcceptAsync().WaitAsync(Eventually.Limit)).Dispose();
+        }
+
+        starting.Close();
+        await using IAsyncDisposable api = await UsersApiMock.StartAsync(site.UsersSocket, (_, _) => Task.CompletedTask);
+        await update;
+
+        Assert.That(log.Warnings, Is.Empty);
+        Assert.That((load.HasUpdatedRecently, engine.Runs), Is.EqualTo((true, 1)));
     }
 
     private static FleetUsers OneUserForThirtyDays()

@@ -1,4 +1,3 @@
-using Microsoft.Extensions.Logging;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Users;
@@ -20,6 +19,7 @@ internal sealed partial class EngineLoad(OpenSessions sessions, TimeProvider tim
     private readonly long _start = time.GetTimestamp();
     private long _overloadedUntilTicks;
     private long _updatedUntilTicks;
+    private long _idleUntilTicks;
     private ulong _updatedUsers;
 
     /// <summary>Whether a recent measurement found it overloaded, and none has found it idle since.</summary>
@@ -27,6 +27,9 @@ internal sealed partial class EngineLoad(OpenSessions sessions, TimeProvider tim
 
     /// <summary>How many changes of the current update of its users it has accepted; 0 outside an update.</summary>
     public ulong UpdatedUsers => Volatile.Read(ref _updatedUsers);
+
+    /// <summary>Whether it has accepted a change of its users within <see cref="Memory"/>.</summary>
+    public bool HasUpdatedRecently => Now.Ticks < Volatile.Read(ref _updatedUntilTicks);
 
     private TimeSpan Now => time.GetElapsedTime(_start);
 
@@ -55,8 +58,8 @@ internal sealed partial class EngineLoad(OpenSessions sessions, TimeProvider tim
         (double running, double waiting) = ((after.Running - before.Running) / elapsed, (after.Waiting - before.Waiting) / elapsed);
         double withheld = waiting + ((after.Stolen - before.Stolen) / elapsed);
 
-        // The data plane shares the CPU, and waiting for its answer would take longer than the watchers do.
-        bool works = Now.Ticks < Volatile.Read(ref _updatedUntilTicks) || !serves.IsCompleted || await serves;
+        // The data plane shares the CPU, and waiting for its answer would take longer than the watchers do. Its last one counts.
+        bool works = HasUpdatedRecently || (serves.IsCompleted ? await serves : Now.Ticks >= Volatile.Read(ref _idleUntilTicks));
         if (!works || running + waiting < IdleShare)
         {
             Volatile.Write(ref _overloadedUntilTicks, 0);
@@ -73,7 +76,9 @@ internal sealed partial class EngineLoad(OpenSessions sessions, TimeProvider tim
     {
         try
         {
-            return await engine.SinceLastRequestAsync() < Memory;
+            bool serves = await engine.SinceLastRequestAsync() < Memory;
+            Volatile.Write(ref _idleUntilTicks, serves ? 0 : (Now + Memory).Ticks);
+            return serves;
         }
         catch (OperatorException error)
         {

@@ -14,7 +14,7 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <summary>Changes and lists the users of an engine that runs.</summary>
 internal sealed class EngineUsers : IDisposable
 {
-    private static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly Method<OnlineUsersRequest, OnlineUsersResponse> ListOnline = new(
         MethodType.Unary,

@@ -17,6 +17,7 @@ internal sealed partial class RunningUsers(
     private const int AtOnce = 64;
 
     private static readonly TimeSpan OverloadedTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(250);
 
     // The labels that were changed in the engine, but not in its file: on a full disk, the file no longer shows what the engine has.
     private readonly HashSet<string> _unsaved = new(StringComparer.Ordinal);
@@ -134,7 +135,6 @@ internal sealed partial class RunningUsers(
 
     private async Task ChangeAsync(EngineKind type, IReadOnlyList<UserChange> changes, Action<Stream> configuration, CancellationToken stopping)
     {
-        int run = service.Runs;
         foreach (UserChange added in changes.Where(change => change.Seat is not null))
         {
             sessions.Admit(added.Label);
@@ -143,7 +143,7 @@ internal sealed partial class RunningUsers(
         // An update that keeps failing, as on a full disk, makes no progress by being repeated.
         bool isProgress = _unsaved.Count == 0;
         _unsaved.UnionWith(changes.Select(change => change.Label));
-        bool isTold = await TryTellAsync(type, changes, isProgress, stopping);
+        int? toldRun = await TryTellAsync(type, changes, isProgress, stopping);
         try
         {
             await host.ConfigureAsync(configuration, stopping);
@@ -151,64 +151,87 @@ internal sealed partial class RunningUsers(
         }
         finally
         {
-            if (isTold)
+            if (toldRun is not null)
             {
                 sessions.Revoke(changes.Where(change => change.Seat is null).Select(change => change.Label));
             }
         }
 
         LogChanged(changes.Count(change => change.Seat is not null), changes.Count(change => change.Seat is null));
-        if (!isTold || run != service.Runs)
+
+        // An engine that has started meanwhile may have read the previous file.
+        if (toldRun is null || (toldRun != service.Runs && await TryTellAsync(type, changes, isProgress, stopping) is null))
         {
-            // One that has just been started may have read the file from before.
             service.Restart();
         }
     }
 
-    private async Task<bool> TryTellAsync(EngineKind type, IReadOnlyList<UserChange> changes, bool isProgress, CancellationToken stopping)
+    /// <returns>The engine's run that has all changes; <c>null</c> if the update has failed.</returns>
+    private async Task<int?> TryTellAsync(EngineKind type, IReadOnlyList<UserChange> changes, bool isProgress, CancellationToken stopping)
+    {
+        long begun = time.GetTimestamp();
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            int run = service.Runs;
+            try
+            {
+                await TellAsync(type, changes, isProgress, stopping);
+                return run;
+            }
+            catch (RpcException error)
+            {
+                stopping.ThrowIfCancellationRequested();
+                bool isRefused = error.StatusCode is StatusCode.Unknown or StatusCode.Unimplemented;
+                if (!isRefused && service.IsStarting && time.GetElapsedTime(begun) < OverloadedTimeout)
+                {
+                    // Restarting an engine that is still starting would make the next update fail too.
+                    await Task.Delay(RetryDelay, time, stopping);
+                }
+                else if (isRefused || !isFirst || error.StatusCode is StatusCode.DeadlineExceeded)
+                {
+                    LogNotTold(RpcErrors.Describe(error));
+                    return null;
+                }
+            }
+        }
+    }
+
+    private async Task TellAsync(EngineKind type, IReadOnlyList<UserChange> changes, bool isProgress, CancellationToken stopping)
     {
         using var engine = new EngineUsers(type, site.UsersSocket);
-        try
-        {
-            // Who changes seats leaves the old one first.
-            foreach (IGrouping<bool, UserChange> kind in changes.GroupBy(change => change.Seat is not null).OrderBy(kind => kind.Key))
-            {
-                var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping };
-                await Parallel.ForEachAsync(kind, parallel, async (change, end) =>
-                {
-                    await ApplyAsync(engine, change, end);
-                    if (isProgress)
-                    {
-                        load.OnUserUpdated();
-                    }
-                });
-            }
 
-            return true;
-        }
-        catch (RpcException error)
+        // Who changes seats leaves the old one first.
+        foreach (IGrouping<bool, UserChange> kind in changes.GroupBy(change => change.Seat is not null).OrderBy(kind => kind.Key))
         {
-            stopping.ThrowIfCancellationRequested();
-            LogNotTold(RpcErrors.Describe(error));
-            return false;
+            var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping };
+            await Parallel.ForEachAsync(kind, parallel, async (change, end) =>
+            {
+                await ApplyAsync(engine, change, end);
+                if (isProgress)
+                {
+                    load.OnUserUpdated();
+                }
+            });
         }
     }
 
     // A failed update restarts the engine, which would make all users of an overloaded one reconnect.
     private async Task ApplyAsync(EngineUsers engine, UserChange change, CancellationToken cancellationToken)
     {
+        long begun = time.GetTimestamp();
         try
         {
             await engine.ApplyAsync(change, cancellationToken);
         }
-        catch (RpcException error) when (error.StatusCode is StatusCode.DeadlineExceeded)
+        catch (RpcException) when (time.GetElapsedTime(begun) >= EngineUsers.CallTimeout / 2)
         {
-            if (!await load.MeasureAsync(cancellationToken))
+            // An expired deadline has several status codes. If the engine has just accepted other changes, this process may have stalled.
+            if (!await load.MeasureAsync(cancellationToken) && !load.HasUpdatedRecently)
             {
                 throw;
             }
 
-            await engine.ApplyAsync(change, OverloadedTimeout, cancellationToken);
+            await engine.ApplyAsync(change, load.IsOverloaded ? OverloadedTimeout : EngineUsers.CallTimeout, cancellationToken);
         }
     }
 

@@ -11,6 +11,9 @@ internal sealed partial class EngineSupervisor(
 {
     private const string Held = "An operator has stopped it.";
 
+    // Enough for a slow server to read a config with many users.
+    private static readonly TimeSpan StartupTime = TimeSpan.FromMinutes(1);
+
     private readonly RestartDelay _delay = new();
 
     // Whoever asks twice before the service was started gets one start.
@@ -24,11 +27,16 @@ internal sealed partial class EngineSupervisor(
     private bool _isStale;
 
     private int _runs;
+    private long _startingUntilTicks;
     private bool _isHeld;
     private bool _wasAsked;
 
     /// <summary>How many times the service was started.</summary>
     public int Runs => Volatile.Read(ref _runs);
+
+    /// <summary>Whether a start is under way, or so recent that the service may not answer yet.</summary>
+    public bool IsStarting =>
+        !Volatile.Read(ref _isHeld) && Time.GetElapsedTime(0).Ticks < Volatile.Read(ref _startingUntilTicks);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
@@ -75,6 +83,7 @@ internal sealed partial class EngineSupervisor(
             return;
         }
 
+        Volatile.Write(ref _startingUntilTicks, 0);
         reporter.OnStopped(end);
         LogEnded(end);
         _run?.Ended.TrySetResult(end);
@@ -118,6 +127,7 @@ internal sealed partial class EngineSupervisor(
 
             if (_isStale || !await host.IsRunningAsync(stopping))
             {
+                Volatile.Write(ref _startingUntilTicks, (Time.GetElapsedTime(0) + StartupTime).Ticks);
                 await (site?.PrepareAsync(stopping) ?? Task.CompletedTask);
                 await host.StartAsync(stopping);
                 Interlocked.Increment(ref _runs);
