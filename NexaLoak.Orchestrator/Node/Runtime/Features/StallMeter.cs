@@ -1,4 +1,4 @@
-namespace NexaLoak.Orchestrator.Features.Health.Checks;
+namespace NexaLoak.Orchestrator.Features;
 
 /// <summary>Detects that this process gets too little CPU for a timeout to say anything about somebody else.</summary>
 internal static class StallMeter

@@ -60,6 +60,8 @@ internal sealed class RolloutServer : IEndToEndCheck, IHeldLinkCheck, IDomainCer
 
     public VpnReporter Reporter => _node!.GetRequiredService<VpnReporter>();
 
+    public OpenSessions Sessions => _node!.GetRequiredService<OpenSessions>();
+
     public string Pem => RolloutLog.CertificateOn(_log.State.View.Fleet, $"n{_id}");
 
     public Task<IReadOnlyList<EndToEndResult>> RunAsync(CancellationToken cancellationToken)

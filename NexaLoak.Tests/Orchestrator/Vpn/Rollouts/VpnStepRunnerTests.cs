@@ -56,6 +56,37 @@ public sealed class VpnStepRunnerTests : IDisposable
     }
 
     [Test]
+    public async Task An_overload_before_the_change_lets_no_bad_template_pass()
+    {
+        await ServeAsync(1);
+        _servers[0].Sessions.Follow(new Users.ListedConnections { StarvedBy = _time });
+        int checks = 0;
+        _servers[0].IsBroken = configuration => ++checks <= 2 || configuration.Contains("broken", StringComparison.Ordinal);
+
+        _log.SetDocument(Document("broken"));
+
+        await SlowlyUntilAsync(() => Volatile.Read(ref checks) > 2, "the overload ends");
+        await UntilAsync(() => IsRolledBack() || IsSettled(2), "the rollout ends");
+        Assert.That(Fleet.VpnRollout.Rollback?.Cause, Does.EndWith("egress: no answer"));
+    }
+
+    [Test]
+    public async Task An_overload_after_the_restart_rolls_no_good_template_back()
+    {
+        await ServeAsync(1);
+        _servers[0].Sessions.Follow(new Users.ListedConnections { StarvedBy = _time });
+        long? restarted = null;
+        _servers[0].IsBroken = configuration =>
+            configuration.Contains("good", StringComparison.Ordinal)
+            && _time.GetElapsedTime(restarted ??= _time.GetTimestamp()) < TimeSpan.FromSeconds(12);
+
+        _log.SetDocument(Document("good"));
+
+        await SlowlyUntilAsync(() => Fleet.VpnRollout.Rollback is not null || IsSettled(2), "the rollout ends");
+        Assert.That(Fleet.VpnRollout.Rollback, Is.Null);
+    }
+
+    [Test]
     public async Task A_canary_that_cannot_report_its_failure_returns_to_the_stable_revision([Values] bool isCertificate)
     {
         await ServeAsync(2);
@@ -264,6 +295,17 @@ public sealed class VpnStepRunnerTests : IDisposable
         && _servers.All(server => server.Reporter.Report is { DocumentError: "" } report && report.DocumentVersion == version);
 
     private Task UntilAsync(Func<bool> condition, string expectation) => _time.AdvanceUntilAsync(condition, expectation);
+
+    // At the usual pace, a brief stall of this process would use up a whole retry period.
+    private Task SlowlyUntilAsync(Func<bool> condition, string expectation) =>
+        Eventually.Holds(
+            () =>
+            {
+                _time.Advance(TimeSpan.FromMilliseconds(20));
+                return condition();
+            },
+            expectation
+        );
 
     private async Task ServeAsync(int servers, bool isXray = false)
     {

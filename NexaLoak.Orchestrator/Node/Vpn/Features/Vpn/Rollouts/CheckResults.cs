@@ -14,6 +14,9 @@ internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndRe
 
     private const string Port = "vpn.port";
 
+    /// <summary>Whether a lack of CPU may have caused the failures.</summary>
+    public bool IsInconclusive { get; init; }
+
     /// <summary>Whether the server serves nobody.</summary>
     public bool IsBroken =>
         PortFailure.Length > 0

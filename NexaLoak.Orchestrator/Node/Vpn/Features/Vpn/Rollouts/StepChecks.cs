@@ -21,6 +21,8 @@ internal sealed class StepChecks(
     ImpactCheck impact,
     VpnReporter reporter,
     FleetState state,
+    EngineLoad load,
+    TimeProvider time,
     IEndToEndCheck? endToEnd = null,
     IHeldLinkCheck? heldLinks = null
 )
@@ -30,6 +32,15 @@ internal sealed class StepChecks(
 
     /// <summary>Runs all checks once.</summary>
     public async Task<CheckResults> RunAsync(CancellationToken cancellationToken)
+    {
+        Task<CheckResults> work = CheckAllAsync(cancellationToken);
+        bool isStarved = await StallMeter.IsStarvedDuringAsync(work, time);
+        CheckResults results = await work;
+        bool hasFailure = results.IsBroken || results.Requests.Any(request => request.Failure.Length > 0);
+        return results with { IsInconclusive = hasFailure && (isStarved || await load.MeasureAsync(cancellationToken)) };
+    }
+
+    private async Task<CheckResults> CheckAllAsync(CancellationToken cancellationToken)
     {
         FleetData fleet = state.View.Fleet;
         IPAddress address = site.ReachableAs(configurator.AddressIn(fleet));

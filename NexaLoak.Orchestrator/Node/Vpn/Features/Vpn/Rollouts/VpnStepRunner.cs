@@ -38,6 +38,9 @@ internal sealed class VpnStepRunner(
     // A regression counts once it has been seen at least twice, and for this long.
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(8);
 
+    // The same on a server that lacks CPU, as when its users reconnect after the restart. With a drain, it fits in a step's timeout.
+    private static readonly TimeSpan OverloadedRetryPeriod = TimeSpan.FromSeconds(40);
+
     /// <inheritdoc/>
     protected override Trigger Trigger =>
         Trigger
@@ -64,8 +67,14 @@ internal sealed class VpnStepRunner(
     private async Task UpdateAsync(VpnRollout rollout, CancellationToken cancellationToken)
     {
         // One failed request must not make a working server look broken, which would let any change pass.
+        long began = Time.GetTimestamp();
         CheckResults before = await checks.RunAsync(cancellationToken);
         before = before.IsBroken ? await checks.RunAsync(cancellationToken) : before;
+        while (before is { IsBroken: true, IsInconclusive: true } && Time.GetElapsedTime(began) < OverloadedRetryPeriod)
+        {
+            await Task.Delay(Interval, Time, cancellationToken);
+            before = await checks.RunAsync(cancellationToken);
+        }
 
         bool isCanary = !rollout.Steps.Keys.Any(rollout.RunsCandidate);
         using RestartDrain.Lease lease = await drain.BeginAsync(
@@ -139,6 +148,7 @@ internal sealed class VpnStepRunner(
     private async Task<ReportVpnStep> CompareAsync(VpnRollout rollout, CancellationToken cancellationToken)
     {
         long began = Time.GetTimestamp();
+        TimeSpan period = RetryPeriod;
         for (bool isRetry = false; ; isRetry = true)
         {
             CheckResults after = await checks.RunAsync(cancellationToken);
@@ -147,7 +157,8 @@ internal sealed class VpnStepRunner(
                 return new ReportVpnStep { Phase = VpnStepPhase.Passed, IsBroken = after.IsBroken };
             }
 
-            if (isRetry && Time.GetElapsedTime(began) >= RetryPeriod)
+            period = after.IsInconclusive ? OverloadedRetryPeriod : period;
+            if (isRetry && Time.GetElapsedTime(began) >= period)
             {
                 return Failed($"{site.Node} failed a check that it passed before the change: {regression}");
             }
