@@ -89,7 +89,7 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
 
             if (field.Name.Equals(SeatsKey, StringComparison.OrdinalIgnoreCase))
             {
-                throw Error(at, "this key is reserved for nexaloak. Remove it.");
+                throw Error(at, "this key is reserved for nexaloak. Remove it, or start from 'nexaloak vpn show --template'.");
             }
 
             if (Tags.Contains(field.Name) && Texts(field.Value).Any(tag => tag.StartsWith(OwnTags, StringComparison.OrdinalIgnoreCase)))
