@@ -168,6 +168,7 @@ internal sealed class ControllerTests
         }
 
         Assert.That(health.DegradedSince is not null, Is.EqualTo(isDegraded));
+        Assert.That(health.TakeReminder() is not null, Is.EqualTo(isDegraded), "the log has the error that the status points to");
         _time.Advance(Second * 90);
         Assert.That(health.DegradedSince, Is.Null);
     }

@@ -104,8 +104,10 @@ internal sealed class ControllerHealth(TimeProvider time)
     {
         lock (_gate)
         {
+            // Transient errors may not have been logged at all.
+            bool isUnlogged = _remindedAt is null && RecurringSince() is not null;
             _remindedAt = DegradedSince is null ? null : _remindedAt ?? time.GetTimestamp();
-            if (_remindedAt is not { } last || time.GetElapsedTime(last) < ReminderInterval)
+            if (_remindedAt is not { } last || (!isUnlogged && time.GetElapsedTime(last) < ReminderInterval))
             {
                 return null;
             }

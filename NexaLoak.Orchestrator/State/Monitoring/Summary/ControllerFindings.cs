@@ -19,6 +19,7 @@ internal static class ControllerFindings
     /// <summary>One finding for each server that has any.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
         from controller in Degraded(fleet, view)
+        where controller.Server == view.Name || fleet.FindServer(controller.Server) is not { CrashedSince: not null }
         group controller by controller.Server into server
         let problem = Message.Of("server_degraded", $"{server.Key:server} is degraded")
         select new Wait(

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
@@ -40,7 +41,8 @@ internal sealed class TrafficReporter(
         if (_readingsToWait == 0 || !meter.HasManyCounters || _failingSince is not null)
         {
             // If saving fails, the counts stay in memory and are saved with the next reading.
-            bool hasFailed = !await meter.ReadAsync(cancellationToken)
+            // An overloaded engine keeps its counters for a later reading, and the status already names the cause.
+            bool hasFailed = !await meter.ReadAsync(cancellationToken) && !Overload.IsReported(state.View.Fleet, site.Node)
                 && await host.IsRunningAsync(cancellationToken) && EngineApi.IsOpenIn(host.File);
             _failingSince = hasFailed ? _failingSince ?? Time.GetTimestamp() : null;
         }

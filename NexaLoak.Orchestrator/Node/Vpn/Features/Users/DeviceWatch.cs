@@ -87,7 +87,11 @@ internal sealed class DeviceWatch(
         catch (RpcException error)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            Health.ReportTransient(error);
+            if (!Overload.IsReported(state.View.Fleet, state.View.Fleet.NodeByRaftId(raft.Id.Value)?.Name ?? ""))
+            {
+                Health.ReportTransient(error);
+            }
+
             return [];
         }
     }
