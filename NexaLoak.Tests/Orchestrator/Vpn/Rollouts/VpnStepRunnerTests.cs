@@ -61,11 +61,10 @@ public sealed class VpnStepRunnerTests : IDisposable
         await ServeAsync(1);
         _servers[0].Sessions.Follow(new Users.ListedConnections { StarvedBy = _time });
         int checks = 0;
-        _servers[0].IsBroken = configuration => ++checks <= 2 || configuration.Contains("broken", StringComparison.Ordinal);
+        _servers[0].IsBroken = configuration => ++checks <= 60 || configuration.Contains("broken", StringComparison.Ordinal);
 
         _log.SetDocument(Document("broken"));
 
-        await SlowlyUntilAsync(() => Volatile.Read(ref checks) > 2, "the overload ends");
         await UntilAsync(() => IsRolledBack() || IsSettled(2), "the rollout ends");
         Assert.That(Fleet.VpnRollout.Rollback?.Cause, Does.EndWith("egress: no answer"));
     }

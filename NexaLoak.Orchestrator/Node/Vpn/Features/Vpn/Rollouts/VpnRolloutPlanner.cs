@@ -93,8 +93,9 @@ internal static class VpnRolloutPlanner
             bool isAwaited = step.IsOpen || (step.Phase is VpnStepPhase.Passed && IsEngineTrial(fleet));
             string? cause =
                 isAwaited && !IsAvailable(fleet, server) ? $"{server} became unreachable or was stopped during its update."
-                : step.IsOpen && ageOf(server) >= StepTimeout ? $"{server} did not finish its update in time."
-                : null;
+                : !step.IsOpen || ageOf(server) < StepTimeout ? null
+                : Overload.IsReported(fleet, server) ? $"{server} lacked the CPU to test the change. Try again when its load is lower."
+                : $"{server} did not finish its update in time.";
             if (cause is not null)
             {
                 return new StepVpnRollout

@@ -38,7 +38,7 @@ internal sealed class VpnStepRunner(
     // A regression counts once it has been seen at least twice, and for this long.
     private static readonly TimeSpan RetryPeriod = TimeSpan.FromSeconds(8);
 
-    // The same on a server that lacks CPU, as when its users reconnect after the restart. With a drain, it fits in a step's timeout.
+    // The same on a server that lacks CPU, as when its users reconnect after the restart.
     private static readonly TimeSpan OverloadedRetryPeriod = TimeSpan.FromSeconds(40);
 
     /// <inheritdoc/>
@@ -67,13 +67,12 @@ internal sealed class VpnStepRunner(
     private async Task UpdateAsync(VpnRollout rollout, CancellationToken cancellationToken)
     {
         // One failed request must not make a working server look broken, which would let any change pass.
-        long began = Time.GetTimestamp();
         CheckResults before = await checks.RunAsync(cancellationToken);
         before = before.IsBroken ? await checks.RunAsync(cancellationToken) : before;
-        while (before is { IsBroken: true, IsInconclusive: true } && Time.GetElapsedTime(began) < OverloadedRetryPeriod)
+        if (before is { IsBroken: true, IsInconclusive: true, PortFailure: "" })
         {
-            await Task.Delay(Interval, Time, cancellationToken);
-            before = await checks.RunAsync(cancellationToken);
+            // Neither must a lack of CPU. The next pass tries again, until the leader skips this server.
+            return;
         }
 
         bool isCanary = !rollout.Steps.Keys.Any(rollout.RunsCandidate);
