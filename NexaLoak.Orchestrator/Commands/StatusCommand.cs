@@ -79,7 +79,7 @@ internal static class StatusCommand
         {
             throw new OperatorException(
                 $"{error.Message} A node that was removed from its fleet stops by itself, and says so in its log. "
-                    + "Check that 'nexaloak node serve' runs there, and that the server is not overloaded.",
+                    + "An overloaded one may answer too late. Check that 'nexaloak node serve' runs there.",
                 error);
         }
 
