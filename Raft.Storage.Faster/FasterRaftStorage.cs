@@ -148,7 +148,8 @@ public sealed partial class FasterRaftStorage : IRaftStorage
             DirectoryOwnership.Adopt(disk, marker.Current, options);
             Committer committer = Own(new Committer(files, marker, read.Log.Starts, remover, spares, options.MemoryBytes));
             Checkpoint last = read.Log.Last;
-            logger.Opened(disk.PathOf(""), last.LastIndex - last.Base.Index, last.LastIndex, last.HardState.Term, marker.Current.Incarnation);
+            logger.Opened(
+                disk.PathOf(""), last.LastIndex - last.Base.Index, last.LastIndex, last.HardState.Term, marker.Current.Incarnation);
             return new FasterRaftStorage(
                 disk, files, marker, read, identity, committer, remover, spares, syncFailures, options.Threads, logger)
             {

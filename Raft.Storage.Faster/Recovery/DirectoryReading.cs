@@ -34,7 +34,7 @@ internal sealed class DirectoryReading
     /// <summary>Why a node must not start from this; empty when it may.</summary>
     public IReadOnlyList<StorageFinding> Damage => _damage;
 
-    /// <summary>Reads the directory that <paramref name="marker"/> describes. A log that was just allocated has no tail to inspect.</summary>
+    /// <summary>Reads the directory that <paramref name="marker"/> describes. A newly allocated log has no tail to inspect.</summary>
     public static DirectoryReading Read(IDisk disk, SegmentFiles files, Marker marker, bool isUnwritten = false)
     {
         LogScanner log = LogScanner.Scan(files, marker);
