@@ -28,9 +28,8 @@ public sealed class OverlappingUserChangeTests
         new FakeRaft(log).Lead(1);
         var time = new ManualTimeProvider();
         await using var server = new RolloutServer(log, 3, time) { UpdatesUsersLive = true };
-        await using IAsyncDisposable api = await UsersApiMock.StartAsync(
-            Path.Combine(server.Folder, "users.sock"),
-            (_, _) => Task.CompletedTask
+        await using IAsyncDisposable api = await UsersApiMock.StartAsync(Path.Combine(server.Folder, "users.sock"), (_, _) =>
+            Task.CompletedTask
         );
         await server.StartAsync();
         await time.AdvanceUntilAsync(() => log.State.View.Fleet.DocumentUses.ContainsKey("n3"), "n3 runs the config");
