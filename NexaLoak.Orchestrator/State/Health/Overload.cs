@@ -14,6 +14,12 @@ internal static class Overload
         fleet.ChecksOf(server).OverloadedSinceUnixMs > 0
         && fleet.Nodes.GetValueOrDefault(server) is { Control: not ControlState.Unreachable };
 
+    /// <summary>Whether the leader has recently lost a server that said so. Its engine may still be serving.</summary>
+    public static bool WasReported(FleetData fleet, string server, long nowUnixMs) =>
+        fleet.ChecksOf(server).OverloadedSinceUnixMs > 0
+        && fleet.Nodes.GetValueOrDefault(server) is { Control: ControlState.Unreachable } node
+        && nowUnixMs - node.ControlSinceUnixMs < LimitMs;
+
     public static IEnumerable<Verdict> Findings(FleetData fleet, long nowUnixMs) =>
         from server in fleet.Checks.Keys
         where IsReported(fleet, server)

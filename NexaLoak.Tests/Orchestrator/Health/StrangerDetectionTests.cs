@@ -53,6 +53,22 @@ internal sealed class StrangerDetectionTests : IPortIdentifier
     }
 
     [Test]
+    public async Task An_overload_explains_the_silence_of_a_lost_server_for_some_minutes()
+    {
+        _log.Require(new Command { ReportOverload = new() { IsOverloaded = true } }, 3);
+        Command loss = FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Unreachable);
+        _atN3 = PortIdentity.Silent;
+        await using RunningWork detection = Start();
+        await new FleetProposer(_log.Leader!, _time).ProposeAsync(loss, term: 1, CancellationToken.None);
+
+        await TestAsync(times: 6);
+        Assert.That(IsDown, Is.False);
+
+        _time.Advance(TimeSpan.FromMinutes(5));
+        await _time.AdvanceUntilAsync(() => IsDown, "the silence counts");
+    }
+
+    [Test]
     public async Task A_server_that_reports_its_own_wrong_certificate_is_no_stranger()
     {
         var failure = new CheckResult("main", CheckResult.Certificate, CheckStage.Certificate, "it is for another name");

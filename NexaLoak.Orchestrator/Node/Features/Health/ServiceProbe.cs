@@ -13,25 +13,43 @@ internal static class ServiceProbe
 {
     /// <summary>Connects once, waits for the service to answer or close, and closes the connection.</summary>
     public static Task<ProbeResult> AskAsync(EndPoint target, HealthOptions options, TimeProvider time, CancellationToken cancellationToken) =>
-        AskAsync(target, options, time, onConnected: static () => { }, cancellationToken);
+        AskAsync(target, options, time, onConnected: static () => { }, keep: null, cancellationToken);
 
-    /// <summary>The same, and tells when the connection stands. Some services take their time until they close one that has nothing to say.</summary>
-    public static async Task<ProbeResult> AskAsync(EndPoint target, HealthOptions options, TimeProvider time, Action onConnected, CancellationToken cancellationToken)
+    /// <summary>
+    /// The same, and reports when it has connected, because some services are slow to close. After a timeout, <paramref name="keep"/> takes
+    /// ownership of the connection.
+    /// </summary>
+    public static async Task<ProbeResult> AskAsync(
+        EndPoint target, HealthOptions options, TimeProvider time, Action onConnected, Action<Socket>? keep,
+        CancellationToken cancellationToken)
     {
+        Socket? socket = null;
         try
         {
-            using var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+            socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
             if (!await ConnectsAsync(socket, target, options.ProbeTimeout, time, cancellationToken))
             {
                 return ProbeResult.Failure;
             }
 
             onConnected();
-            return await AnswersAsync(socket, options.AnswerTimeout, time, cancellationToken).ConfigureAwait(false) ? ProbeResult.Success : ProbeResult.Silence;
+            SocketError answer = await AwaitAnswerAsync(socket, options.AnswerTimeout, time, cancellationToken);
+            if (answer == SocketError.TimedOut && keep is not null)
+            {
+                keep(socket);
+                socket = null;
+            }
+
+            // When a process ends, the kernel resets what it left unread or unaccepted, so a reset is no answer.
+            return answer == SocketError.Success ? ProbeResult.Success : ProbeResult.Silence;
         }
         catch (SocketException exception)
         {
             return Classify(exception.SocketErrorCode);
+        }
+        finally
+        {
+            socket?.Dispose();
         }
     }
 
@@ -83,17 +101,18 @@ internal static class ServiceProbe
             : ProbeResult.Inconclusive;
     }
 
-    private static async Task<bool> AnswersAsync(Socket socket, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    private static async Task<SocketError> AwaitAnswerAsync(Socket socket, TimeSpan timeout, TimeProvider time, CancellationToken stop)
     {
         try
         {
             socket.Shutdown(SocketShutdown.Send);
-            return await IsInTimeAsync(ReceiveAsync, () => socket.Poll(0, SelectMode.SelectRead), timeout, time, cancellationToken);
+            return await IsInTimeAsync(ReceiveAsync, () => socket.Poll(0, SelectMode.SelectRead), timeout, time, stop)
+                ? SocketError.Success
+                : SocketError.TimedOut;
         }
-        catch (SocketException)
+        catch (SocketException exception)
         {
-            // The system resets what a process left unread or unaccepted at its end, so a reset does not show that somebody was there.
-            return false;
+            return exception.SocketErrorCode;
         }
 
         async ValueTask ReceiveAsync(CancellationToken token) => await socket.ReceiveAsync(new byte[1], token).ConfigureAwait(false);

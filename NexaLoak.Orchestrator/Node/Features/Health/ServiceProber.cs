@@ -18,11 +18,22 @@ internal sealed class ServiceProber(
     ILogger<ServiceProber> logger, IProbeBudget? budget = null, EngineWatchdog? watchdog = null, EngineLoad? load = null)
     : Controller(time, logger)
 {
+    // An engine that gets little CPU answers in bursts.
+    private static readonly TimeSpan OverloadedPause = TimeSpan.FromSeconds(10);
+
+    private readonly LateAnswers _late = new(time);
     private readonly Dictionary<string, ProbedService> _services = new(StringComparer.Ordinal);
     private readonly List<(ProbedService Service, Task<ProbeResult> Result)> _probes = [];
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
+
+    /// <inheritdoc/>
+    public override void Dispose()
+    {
+        _late.Dispose();
+        base.Dispose();
+    }
 
     /// <inheritdoc/>
     protected override void BeginRun() => _probes.Clear();
@@ -77,9 +88,10 @@ internal sealed class ServiceProber(
         FleetData fleet = state.View.Fleet;
         bool isOwn = fleet.NodeByRaftId(raft.Id.Value)?.Name == service.Node;
         bool isLimited = budget?.IntervalOf(fleet, service.Node) > TimeSpan.Zero;
-        if (!isLimited || (isOwn ? watchdog is null : Suspicion.IsRaised(fleet, service.Node)))
+        if (!isLimited || (isOwn ? watchdog is null : Suspicion.IsRaised(fleet, service.Node) || Overload.IsReported(fleet, service.Node)))
         {
-            return await ServiceProbe.AskAsync(service.Endpoint, options, Time, onConnected, stopping);
+            return await ServiceProbe.AskAsync(
+                service.Endpoint, options, Time, onConnected, connection => _late.Keep(service.Endpoint, connection), stopping);
         }
 
         ProbeResult port = await ServiceProbe.AskHalfOpenAsync(service.Endpoint, options, Time, onConnected, stopping);
@@ -113,11 +125,20 @@ internal sealed class ServiceProber(
         FleetData fleet = state.View.Fleet;
         List<(ProbedService Service, Task<ProbeResult> Result)> ended = [.. _probes.Where(probe => probe.Result.IsCompleted)];
         _probes.RemoveAll(ended.Contains);
+        _late.Collect();
         foreach ((ProbedService service, Task<ProbeResult> result) in ended.AsEnumerable().Reverse().DistinctBy(probe => probe.Service))
         {
             bool isKnownToAnswer = fleet.Services.GetValueOrDefault(service.Node) is { Answers: true };
-            service.Add(await result.ConfigureAwait(false), isKnownToAnswer, proposer.NowUnixMs, Overload.IsReported(fleet, service.Node));
+            service.Add(await result.ConfigureAwait(false), isKnownToAnswer, proposer.NowUnixMs, IsBusy(fleet, service));
         }
+    }
+
+    // Late answers bring no service back: a broken engine may close every connection after a timeout of its own.
+    private bool IsBusy(FleetData fleet, ProbedService service)
+    {
+        TimeSpan pause = Overload.WasReported(fleet, service.Node, proposer.NowUnixMs) ? OverloadedPause : options.AnswerTimeout;
+        return Overload.IsReported(fleet, service.Node)
+            || (service.State == ServiceState.Up && _late.HasAnswered(service.Endpoint, within: pause));
     }
 
     private void ReportOverload(FleetData fleet)

@@ -83,10 +83,11 @@ internal sealed partial class StrangerDetection(
 
     private static bool IsSuspect(FleetData fleet, FleetNode node) => fleet.Server(node).IsLost || Strangers.IsAt(fleet, node.Name);
 
-    // A connected server is not blamed for silence, or for a fault that its own checks report.
-    private static bool IsStranger(FleetData fleet, FleetNode node, PortIdentity identity) =>
+    // A connected server is not blamed for silence, or for a fault that its own checks report. An overload explains silence too.
+    private bool IsStranger(FleetData fleet, FleetNode node, PortIdentity identity) =>
         fleet.Server(node).IsDisconnected
-            ? identity is PortIdentity.Stranger or PortIdentity.Silent
+            ? identity is PortIdentity.Stranger
+                || (identity is PortIdentity.Silent && !Overload.WasReported(fleet, node.Name, proposer.NowUnixMs))
             : identity is PortIdentity.Stranger && !fleet.ChecksOf(node.Name).Results.Any(ConcernsHandshake);
 
     private static bool ConcernsHandshake(CheckResult result) =>
