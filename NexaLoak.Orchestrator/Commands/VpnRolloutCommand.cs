@@ -103,6 +103,12 @@ internal static class VpnRolloutCommand
                 isUnchanged && rollout.Progress is null
                     ? $"The rollout of {pending!.Change} was cancelled."
                     : VpnRolloutText.Describe(rollout);
+            bool hasSucceeded = isOver && !isUnchanged && rollout.RolledBack is null;
+            if (hasSucceeded && pending is not null)
+            {
+                await arguments.InvocationConfiguration.Output.WriteLineAsync($"Rolled out {pending.Change}.");
+            }
+
             if (text != last)
             {
                 await arguments.InvocationConfiguration.Output.WriteLineAsync(last = text);
@@ -116,7 +122,7 @@ internal static class VpnRolloutCommand
 
             if (isOver || sinceLeader.Elapsed > LeaderTimeout)
             {
-                return isOver && !isUnchanged && rollout.RolledBack is null ? 0 : 1;
+                return hasSucceeded ? 0 : 1;
             }
         }
     }

@@ -10,7 +10,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 [Slow]
 public sealed class RolloutWaitTests
 {
-    [TestCase("2", 0, "No rollout is in progress.")]
+    [TestCase("2", 0, "Rolled out version 2.")]
     [TestCase("1", 1, "The rollout of version 2 was cancelled.")]
     public async Task Only_a_change_that_became_stable_is_a_success(string stable, int exitCode, string outcome)
     {
