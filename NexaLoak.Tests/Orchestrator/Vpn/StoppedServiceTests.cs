@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
@@ -26,6 +27,22 @@ public sealed class StoppedServiceTests
         log.Require(FleetBuilder.JudgeService(3, isDown: true));
 
         Assert.That(FleetSummary.Of(log.State.View.Fleet, RolloutLog.LeaderView).Verdict.You, Does.Contain(remedy));
+    }
+
+    [Test]
+    public void A_node_that_watches_its_engine_gets_time_to_restart_it([Values] bool watchesEngine)
+    {
+        FakeLog log = RolloutLog.Create(3);
+        var result = new CheckResult("", watchesEngine ? CheckResult.Engine : CheckResult.Users);
+        log.Require(new Command { ReportChecks = new() { Results = { result.ToRecord() } } }, proposer: 3);
+        log.Require(FleetBuilder.Observe(3, isUp: false), proposer: 1);
+        log.Require(FleetBuilder.Observe(3, isUp: false), proposer: 2);
+        log.Require(FleetBuilder.JudgeService(3, isDown: true));
+
+        Assert.That(
+            FleetSummary.Of(log.State.View.Fleet, RolloutLog.LeaderView).Verdict.You,
+            Does.StartWith(watchesEngine ? "By default, a node restarts" : "Restart")
+        );
     }
 
     [TestCase(7_000, "Handled: The VPN service of n4 is starting")]

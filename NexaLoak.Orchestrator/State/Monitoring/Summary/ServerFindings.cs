@@ -106,6 +106,12 @@ internal static class ServerFindings
         List<ServerSummary> failed =
             [.. configured.Where(server => fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true })];
         IEnumerable<Message> remedies = errors.Concat(configured.Except(failed).Select(server => VpnFindings.StartService(server.Name)));
+        if (failed.Exists(server => fleet.ChecksOf(server.Name).Results.Any(result => result.Target == CheckResult.Engine)))
+        {
+            remedies = remedies.Append(
+                Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first."));
+        }
+
         return Message.Join(" ", failed.Count == 0
             ? remedies
             : remedies.Append(Message.Of("restart_vpn",
