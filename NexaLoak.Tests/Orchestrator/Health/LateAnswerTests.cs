@@ -24,6 +24,13 @@ internal sealed class LateAnswerTests
         engine.Start();
         var fleet = new LoopbackFleet(((IPEndPoint)engine.LocalEndpoint).Port);
         fleet.Send(new Command { ReportOverload = new() { IsOverloaded = true } }, proposer: 3);
+        var answers = new ServiceObservation
+        {
+            Target = "n3",
+            IsUp = true,
+            Answers = true,
+        };
+        fleet.Send(new Command { ReportServices = new() { Observations = { answers } } });
         var time = new ManualTimeProvider();
         var sightings = new OwnSightings();
         FakeRaft raft = fleet.RaftOf(1);
@@ -45,7 +52,7 @@ internal sealed class LateAnswerTests
             hasNodeRestarted ? new Command { ReportOverload = new() } : FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Unreachable),
             proposer: hasNodeRestarted ? 3UL : 1UL
         );
-        await ServeAsync(seconds: 60);
+        await ServeAsync(seconds: 30);
         Assert.That(sightings.Newest["n3"].State, Is.EqualTo(ServiceState.Up));
 
         await time.AdvanceUntilAsync(() => sightings.Newest["n3"].State == ServiceState.Down, "the hang is noticed");
@@ -57,6 +64,7 @@ internal sealed class LateAnswerTests
             {
                 await Eventually.Holds(engine.Pending, "the next probe arrives");
                 backlog.Enqueue(await engine.AcceptSocketAsync());
+                Assert.That(engine.Pending(), Is.False, "only a failed probe is repeated on several connections");
                 if (backlog.Count > DelaySeconds)
                 {
                     backlog.Dequeue().Dispose();
