@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
@@ -134,6 +135,46 @@ public sealed class RunningUsersTests
 
         Assert.That(log.Warnings, Is.Empty);
         Assert.That((load.HasUpdatedRecently, engine.Runs), Is.EqualTo((true, 1)));
+    }
+
+    [Test]
+    public async Task A_removal_overtakes_an_import_and_can_be_undone_during_it([Values] bool isUndone)
+    {
+        const int Imported = 5 * UserUpdate.BatchSize;
+        using var files = new FleetFiles();
+        TimeProvider clock = TimeProvider.System;
+        VpnSite site = SiteIn(files);
+        FleetUsers before = OneUserForThirtyDays();
+        FleetUsers all = before.Set(
+            Enumerable
+                .Range(2, Imported)
+                .Select(number => new FleetUser
+                {
+                    Name = $"u{number}",
+                    Number = (ulong)number,
+                    Id = $"{number}",
+                })
+        );
+        ConcurrentQueue<bool> removals = [];
+        await using IAsyncDisposable api = await UsersApiMock.StartAsync(site.UsersSocket, (request, _) =>
+        {
+            removals.Enqueue(request.Operation.Type.EndsWith("RemoveUserOperation", StringComparison.Ordinal));
+            return Task.CompletedTask;
+        });
+        await using var host = new FakeHost(files.Root);
+        await ConfigureAsync(host, before);
+        using EngineSupervisor engine = Supervise(host, clock);
+        var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
+        var load = new EngineLoad(sessions, clock, NullLogger<EngineLoad>.Instance);
+        var running = new RunningUsers(Settings, site, host, engine, sessions, load, clock, NullLogger<RunningUsers>.Instance);
+
+        await running.FollowAsync(() => removals.IsEmpty || (isUndone && removals.Contains(true)) ? all : all.Remove("anna"), default);
+
+        int served = isUndone ? Imported + 1 : Imported;
+        Assert.That(removals.ToList().IndexOf(true), Is.InRange(1, 2 * UserUpdate.BatchSize));
+        Assert.That(removals.Count(isRemoval => !isRemoval), Is.AtLeast(served));
+        Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Has.Count.EqualTo(served));
+        Assert.That(running.Applied!.Users.ContainsKey("anna"), Is.EqualTo(isUndone));
     }
 
     private static FleetUsers OneUserForThirtyDays()

@@ -40,8 +40,12 @@ internal sealed partial class RunningUsers(
     public void LookAnew() => _done = null;
 
     /// <summary>Brings the service's users up to date.</summary>
-    public async Task FollowAsync(FleetUsers users, CancellationToken stopping)
+    public Task FollowAsync(FleetUsers users, CancellationToken stopping) => FollowAsync(() => users, stopping);
+
+    /// <summary>The same for users that may change during a long update.</summary>
+    public async Task FollowAsync(Func<FleetUsers> latest, CancellationToken stopping)
     {
+        FleetUsers users = latest();
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
         bool isCurrent = ReferenceEquals(users, _done) && now >= _doneAtUnixMs && now < _doneUntilUnixMs;
         if (site.UsersSocket.Length == 0 || !File.Exists(host.File) || isCurrent)
@@ -56,26 +60,18 @@ internal sealed partial class RunningUsers(
             _done = null;
             _root = known is null ? UserLists.Read(UserLists.ReadFile(host.File)) : _root;
             _listsOnline = EngineApi.ListsOnlineUsers(_root);
-            UserSeat[][] inbounds = [.. UserSeat.In(_root).GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
-            UserChange[] changes =
-            [
-                .. (known is null ? CompareWithFile(users, now) : users.AccessChangesSince(known, _doneAtUnixMs, now))
-                    .SelectMany(user => user.Added is null ? Removals(inbounds, user.Label) : Additions(inbounds, user.Label, user.Added))
+            var update = new UserUpdate(_root);
 
-                    // In a long update, every user gets the first inbound before any gets a reserve.
-                    .GroupBy(change => change.Inbound)
-                    .SelectMany(inbound => inbound),
-            ];
-            var kept = new KeptAccess(_root, users, now);
-            sessions.Keeps = connection => kept.Allows(connection.Label, connection.Inbound);
-            Access = kept;
-            if (changes.Length > 0)
+            // An update that keeps failing, as on a full disk, makes no progress by being repeated.
+            bool isProgress = _unsaved.Count == 0;
+            Extend(update, users, now, known is null ? CompareWithFile(users, now) : users.AccessChangesSince(known, _doneAtUnixMs, now));
+            if (update.Changes.Count > 0)
             {
-                await ChangeAsync(settings.EngineOf(_root), changes, file => UserLists.Write(file, _root, users.EnumerateServed(now)), stopping);
+                await ChangeAsync(update, latest, isProgress, stopping);
             }
 
             _file = FileVersion();
-            (_done, _doneAtUnixMs, _doneUntilUnixMs) = (users, now, users.NextChange(now));
+            (_done, _doneAtUnixMs, _doneUntilUnixMs) = (update.Users, update.AtUnixMs, update.Users.NextChange(update.AtUnixMs));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or OperatorException)
         {
@@ -105,15 +101,6 @@ internal sealed partial class RunningUsers(
         return await engine.ListOnlineAsync(cancellationToken);
     }
 
-    private static IEnumerable<UserChange> Removals(UserSeat[][] inbounds, string label) =>
-        inbounds.Select(inbound => new UserChange(inbound[0].Inbound, label, "", Seat: null));
-
-    private static IEnumerable<UserChange> Additions(UserSeat[][] inbounds, string label, ServedUser user) =>
-        from inbound in inbounds
-        let seat = inbound.FirstOrDefault(seat => user.User.IsIn(seat.Group))
-        where seat is not null
-        select new UserChange(seat.Inbound, label, user.CredentialFor(seat.Protocol), seat.With(user.LinkSettings));
-
     private (DateTime, long) FileVersion() => (File.GetLastWriteTimeUtc(host.File), new FileInfo(host.File).Length);
 
     private IEnumerable<(string Label, ServedUser? Added)> CompareWithFile(FleetUsers users, long nowUnixMs)
@@ -133,41 +120,47 @@ internal sealed partial class RunningUsers(
         }
     }
 
-    private async Task ChangeAsync(EngineKind type, IReadOnlyList<UserChange> changes, Action<Stream> configuration, CancellationToken stopping)
+    private void Extend(UserUpdate update, FleetUsers users, long nowUnixMs, IEnumerable<(string Label, ServedUser? Added)> differences)
     {
+        UserChange[] changes = update.Add(users, nowUnixMs, differences);
+        var kept = new KeptAccess(_root, users, nowUnixMs);
+        sessions.Keeps = connection => kept.Allows(connection.Label, connection.Inbound);
+        Access = kept;
         foreach (UserChange added in changes.Where(change => change.Seat is not null))
         {
             sessions.Admit(added.Label);
         }
 
-        // An update that keeps failing, as on a full disk, makes no progress by being repeated.
-        bool isProgress = _unsaved.Count == 0;
         _unsaved.UnionWith(changes.Select(change => change.Label));
-        int? toldRun = await TryTellAsync(type, changes, isProgress, stopping);
+    }
+
+    private async Task ChangeAsync(UserUpdate update, Func<FleetUsers> latest, bool isProgress, CancellationToken stopping)
+    {
+        int? toldRun = await TryTellAsync(update, latest, isProgress, stopping);
         try
         {
-            await host.ConfigureAsync(configuration, stopping);
+            await host.ConfigureAsync(file => UserLists.Write(file, _root, update.Users.EnumerateServed(update.AtUnixMs)), stopping);
             _unsaved.Clear();
         }
         finally
         {
             if (toldRun is not null)
             {
-                sessions.Revoke(changes.Where(change => change.Seat is null).Select(change => change.Label));
+                sessions.Revoke(update.RemovedLabels);
             }
         }
 
-        LogChanged(changes.Count(change => change.Seat is not null), changes.Count(change => change.Seat is null));
+        LogChanged(update.Changes.Count(change => change.Seat is not null), update.RemovedLabels.Count());
 
-        // An engine that has started meanwhile may have read the previous file.
-        if (toldRun is null || (toldRun != service.Runs && await TryTellAsync(type, changes, isProgress, stopping) is null))
+        // An engine that has started meanwhile may have read the previous file. Newer changes would not be in this one, so they wait.
+        if (toldRun is null || (toldRun != service.Runs && await TryTellAsync(update, latest: null, isProgress, stopping) is null))
         {
             service.Restart();
         }
     }
 
     /// <returns>The engine's run that has all changes; <c>null</c> if the update has failed.</returns>
-    private async Task<int?> TryTellAsync(EngineKind type, IReadOnlyList<UserChange> changes, bool isProgress, CancellationToken stopping)
+    private async Task<int?> TryTellAsync(UserUpdate update, Func<FleetUsers>? latest, bool isProgress, CancellationToken stopping)
     {
         long begun = time.GetTimestamp();
         for (bool isFirst = true; ; isFirst = false)
@@ -175,7 +168,7 @@ internal sealed partial class RunningUsers(
             int run = service.Runs;
             try
             {
-                await TellAsync(type, changes, isProgress, stopping);
+                await TellAsync(update, latest, isProgress, stopping);
                 return run;
             }
             catch (RpcException error)
@@ -196,15 +189,14 @@ internal sealed partial class RunningUsers(
         }
     }
 
-    private async Task TellAsync(EngineKind type, IReadOnlyList<UserChange> changes, bool isProgress, CancellationToken stopping)
+    private async Task TellAsync(UserUpdate update, Func<FleetUsers>? latest, bool isProgress, CancellationToken stopping)
     {
-        using var engine = new EngineUsers(type, site.UsersSocket);
-
-        // Who changes seats leaves the old one first.
-        foreach (IGrouping<bool, UserChange> kind in changes.GroupBy(change => change.Seat is not null).OrderBy(kind => kind.Key))
+        using var engine = new EngineUsers(settings.EngineOf(_root), site.UsersSocket);
+        var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping };
+        update.Rewind();
+        while (update.TakeBatch() is [var first, ..] batch)
         {
-            var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping };
-            await Parallel.ForEachAsync(kind, parallel, async (change, end) =>
+            await Parallel.ForEachAsync(batch, parallel, async (change, end) =>
             {
                 await ApplyAsync(engine, change, end);
                 if (isProgress)
@@ -212,6 +204,18 @@ internal sealed partial class RunningUsers(
                     load.OnUserUpdated();
                 }
             });
+
+            // A short rest is finished first, so that a stream of changes cannot keep the file from being saved.
+            if (update.HasSeveralBatches && latest is not null)
+            {
+                if (first.Seat is null && update.Next is { Seat: not null })
+                {
+                    sessions.Revoke(update.RemovedLabels);
+                }
+
+                (FleetUsers users, long now) = (latest(), time.GetUtcNow().ToUnixTimeMilliseconds());
+                Extend(update, users, now, users.AccessChangesSince(update.Users, update.AtUnixMs, now));
+            }
         }
     }
 

@@ -70,7 +70,7 @@ internal sealed partial class VpnConfigController(
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
         FleetUsers applied = state.View.Fleet.Users;
-        await users.FollowAsync(applied, cancellationToken);
+        await users.FollowAsync(() => state.View.Fleet.Users, cancellationToken);
         FleetData fleet = state.View.Fleet;
         WantedService wanted = Wanted(fleet);
         reporter.Users = site.UsersSocket.Length > 0 ? users.Applied
