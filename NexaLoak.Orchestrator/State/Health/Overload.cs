@@ -26,7 +26,11 @@ internal static class Overload
         select new Wait(
             Message.Of("lacks_cpu", $"{server:server} lacks CPU"),
             fleet.ChecksOf(server).OverloadedSinceUnixMs,
-            Message.Of("serves_slowly", $"New connections to {server:server} are slow or time out. That alone removes no server from DNS."),
+            Message.Of(
+                "serves_slowly",
+                $"On {server:server}, new connections may be slow or time out, and user changes may be late. "
+                    + $"That alone removes no server from DNS."
+            ),
             LimitMs,
             Message.Of("add_capacity", $"Add a server with {Advised.JoinServer():join}. A restart would only add to the load.")
         ).At(nowUnixMs);

@@ -150,7 +150,9 @@ internal sealed class UpdateLagTests
         raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
         var key = RealityKey.Generate();
         var vpn = new VpnReporter(new VpnSettings(443)) { Users = FleetUsers.None, Attempt = new ConfigAttempt(1, "", key.PrivateKey) };
-        var load = new EngineLoad(new OpenSessions(_time, NullLogger<OpenSessions>.Instance), _time, NullLogger<EngineLoad>.Instance);
+        var sessions = new OpenSessions(_time, NullLogger<OpenSessions>.Instance);
+        sessions.Follow(new Users.ListedConnections { StarvedBy = _time });
+        var load = new EngineLoad(sessions, _time, NullLogger<EngineLoad>.Instance);
         await using RunningWork work = RunningWork.Start(
             new AppliedReporter(vpn, load, raft, _log.State, new FleetProposer(raft, _time), _time, NullLogger<AppliedReporter>.Instance)
         );
@@ -174,6 +176,7 @@ internal sealed class UpdateLagTests
             await _time.AdvanceUntilAsync(() => _log.State.View.Fleet.ChecksOf("n2").Applied != last, "a long update reports its progress");
         }
 
+        await _time.AdvanceUntilAsync(() => load.IsOverloaded, "its lack of CPU is measured");
         load.OnUpdateEnded();
         await UntilReportedAsync();
 

@@ -24,16 +24,24 @@ internal sealed class AppliedReporter(
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    // An update of the users that lasts for this many intervals is late.
+    private const int SlowUpdateIntervals = 10;
+
     private (AppliedState? State, long Since) _stored;
     private (string PrivateKey, string Fingerprint)? _key;
-    private bool _wasUpdating;
+    private int _updatingIntervals;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.ReportApplied);
 
     /// <inheritdoc/>
-    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
+        if (_updatingIntervals >= SlowUpdateIntervals)
+        {
+            await load.MeasureAsync(cancellationToken);
+        }
+
         if (vpn.Attempt is { Error: "", RealityKey: var key } && key != _key?.PrivateKey)
         {
             _key = (key, RealityKey.Parse(key)?.Fingerprint ?? "");
@@ -42,12 +50,12 @@ internal sealed class AppliedReporter(
         FleetData fleet = state.View.Fleet;
 
         // The leader waits for a server whose reports keep changing. An update that ends within one interval needs no such report.
-        ulong progress = _wasUpdating ? load.UpdatedUsers : 0;
-        _wasUpdating = load.UpdatedUsers > 0;
+        ulong progress = _updatingIntervals > 0 ? load.UpdatedUsers : 0;
+        _updatingIntervals = load.UpdatedUsers > 0 ? _updatingIntervals + 1 : 0;
         ulong? digest = progress > 0 ? progress : vpn.Users?.AccessDigest;
         if (!raft.Status.IsReady || digest is not { } users || fleet.NodeByRaftId(raft.Id.Value) is not { Name: var self })
         {
-            return Task.CompletedTask;
+            return;
         }
 
         AppliedState? stored = fleet.ChecksOf(self).Applied;
@@ -59,7 +67,5 @@ internal sealed class AppliedReporter(
         {
             proposer.TryForward(new Command { ReportApplied = applied.ToReport() });
         }
-
-        return Task.CompletedTask;
     }
 }
