@@ -45,6 +45,21 @@ public sealed class StoppedServiceTests
         );
     }
 
+    [Test]
+    public void A_port_that_is_closed_for_a_planned_restart_needs_no_operator()
+    {
+        FakeLog log = RolloutLog.Create(3);
+        log.Require(new Command { DrainForRestart = new() }, proposer: 3);
+        log.Require(FleetBuilder.Observe(3, isUp: false), proposer: 1);
+        log.Require(FleetBuilder.Observe(3, isUp: false), proposer: 2);
+        log.Require(FleetBuilder.JudgeService(3, isDown: true));
+
+        Assert.That(
+            FleetSummary.Of(log.State.View.Fleet, RolloutLog.LeaderView).Problems.Select(finding => finding.Problem.Code),
+            Does.Contain("draining_for_restart").And.Not.Contain("vpn_down")
+        );
+    }
+
     [TestCase(7_000, "Handled: The VPN service of n4 is starting")]
     [TestCase(StartupFindings.LimitMs, "NeedsYou: The VPN service of n4 is down")]
     public void A_server_that_has_just_joined_gets_time_to_start(long ageMs, string expected)

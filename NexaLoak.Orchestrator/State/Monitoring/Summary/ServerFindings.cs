@@ -29,12 +29,16 @@ internal static class ServerFindings
         List<ServerSummary> faulty = [.. In(ServerState.Down).Where(server => CheckFindings.FaultOf(fleet, server.Name) is not null)];
         List<ServerSummary> starting =
             [.. In(ServerState.Down).Except(answering).Where(server => StartupFindings.IsStarting(fleet, view, server.Name))];
+
+        // Their drain has a finding of its own.
+        List<ServerSummary> restarting = [.. servers.Where(server => fleet.IsDrainedForRestart(server.Name))];
         return
         [
             .. displaced.Select(server => Displaced(fleet, server)),
             .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
             .. Find(rented, crashed => Replaced(fleet, view, crashed)),
-            .. Find([.. In(ServerState.Down).Except(answering).Except(faulty).Except(starting)], down => Down(fleet, view, down)),
+            .. Find([.. In(ServerState.Down).Except(answering).Except(faulty).Except(starting).Except(restarting)],
+                down => Down(fleet, view, down)),
             .. Find(starting, joined => StartupFindings.Of(fleet, view, joined)),
             .. CheckFindings.Faults(fleet, faulty),
             .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),

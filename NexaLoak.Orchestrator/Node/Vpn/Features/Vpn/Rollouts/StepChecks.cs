@@ -40,6 +40,13 @@ internal sealed class StepChecks(
         return results with { IsInconclusive = hasFailure && (isStarved || await load.MeasureAsync(cancellationToken)) };
     }
 
+    /// <summary>Whether <c>vpn.port</c> accepts a connection.</summary>
+    public async Task<bool> IsListeningAsync(CancellationToken cancellationToken)
+    {
+        IPAddress address = site.ReachableAs(configurator.AddressIn(state.View.Fleet));
+        return await CheckPortAsync(new IPEndPoint(address, settings.Port), cancellationToken) is "";
+    }
+
     private async Task<CheckResults> CheckAllAsync(CancellationToken cancellationToken)
     {
         FleetData fleet = state.View.Fleet;

@@ -11,8 +11,8 @@ internal sealed partial class EngineSupervisor(
 {
     private const string Held = "An operator has stopped it.";
 
-    // Enough for a slow server to read a config with many users.
-    private static readonly TimeSpan StartupTime = TimeSpan.FromMinutes(1);
+    /// <summary>Enough for a slow server to read a config with many users.</summary>
+    public static readonly TimeSpan StartupTime = TimeSpan.FromMinutes(1);
 
     private readonly RestartDelay _delay = new();
 
