@@ -219,7 +219,6 @@ public sealed class VpnStepRunnerTests : IDisposable
         bool[] wasDrained = new bool[2];
         foreach (int index in (int[])[0, 1])
         {
-            // The drain of a plain restart may end while the engine starts, so the log is the witness.
             _servers[index].Host.OnStart = _ => Task.FromResult(wasDrained[index] = HasAskedForDrain(index + 1));
             if (!isRollout)
             {
@@ -237,6 +236,39 @@ public sealed class VpnStepRunnerTests : IDisposable
             "both have restarted, and the drain is over"
         );
         Assert.That(wasDrained[1], Is.False);
+    }
+
+    [Test]
+    public async Task The_drain_of_a_restart_lasts_until_the_engine_has_started()
+    {
+        await ServeAsync(2);
+        using var user = new TcpClient();
+        await user.ConnectAsync(_servers[0].Endpoint);
+        var started = new TaskCompletionSource();
+        _servers[0].Host.OnStart = _ => started.Task;
+
+        _log.Require(new Command { SteerService = new SteerService { Name = "n1" } });
+        await UntilAsync(() => Starts == "21", "n1 begins its restart");
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
+        Assert.That(Fleet.RestartDrains, Does.Contain("n1"));
+
+        started.SetResult();
+        await UntilAsync(() => Fleet.RestartDrains.IsEmpty, "the drain is over");
+    }
+
+    [TestCase(1, "n1 failed a check after the change, possibly only because it lacks CPU: egress: no answer")]
+    [TestCase(2, null)]
+    public async Task An_overload_after_the_restart_undoes_only_an_unproven_change(int overloaded, string? cause)
+    {
+        await ServeAsync(2);
+        _servers[overloaded - 1].Sessions.Follow(new Users.ListedConnections { StarvedBy = _time });
+        _servers[overloaded - 1].IsBroken = configuration => configuration.Contains("good", StringComparison.Ordinal);
+        _log.Require(new Command { ReportOverload = new() { IsOverloaded = true } }, overloaded);
+
+        _log.SetDocument(Document("good"));
+
+        await UntilAsync(() => IsRolledBack() || IsSettled(2), "the rollout ends");
+        Assert.That(Fleet.VpnRollout.Rollback?.Cause, Is.EqualTo(cause));
     }
 
     [Test]

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -159,11 +160,24 @@ internal sealed class VpnStepRunner(
             period = after.IsInconclusive ? OverloadedRetryPeriod : period;
             if (isRetry && Time.GetElapsedTime(began) >= period)
             {
-                return Failed($"{site.Node} failed a check that it passed before the change: {regression}");
+                return Conclude(rollout, after, regression);
             }
 
             await Task.Delay(Interval, Time, cancellationToken);
         }
+    }
+
+    // An overloaded engine accepts requests. If another server has proved the change, a rollback would only restart both once more.
+    private ReportVpnStep Conclude(VpnRollout rollout, CheckResults after, string regression)
+    {
+        if (after is not { IsInconclusive: true, PortFailure: "" } || !Overload.IsReported(state.View.Fleet, site.Node))
+        {
+            return Failed($"{site.Node} failed a check that it passed before the change: {regression}");
+        }
+
+        return rollout.Steps.Values.Any(step => step is { Phase: VpnStepPhase.Passed, ServedBefore: true })
+            ? new ReportVpnStep { Phase = VpnStepPhase.Passed }
+            : Failed($"{site.Node} failed a check after the change, possibly only because it lacks CPU: {regression}");
     }
 
     // A report can be lost, so it is repeated until the step has left its phase.
