@@ -36,7 +36,7 @@ public sealed class ChildHostTests
         Task<string> end = killed.WaitForEndAsync(CancellationToken.None);
         await next.StartAsync(CancellationToken.None);
 
-        Assert.That(await end.WaitAsync(Eventually.Limit), Does.Contain("exited with code 137"));
+        Assert.That(await end.WaitAsync(Eventually.Limit), Does.Contain("exited with code 137").And.Contain("memory"));
         Assert.That(await next.IsRunningAsync(CancellationToken.None), Is.True);
     }
 

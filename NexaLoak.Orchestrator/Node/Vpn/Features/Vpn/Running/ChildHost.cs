@@ -45,7 +45,7 @@ internal sealed class ChildHost(
         string configuration = System.IO.File.Exists(File) ? UserLists.ReadFile(File) : "{}";
         await meter.BeginAsync(Splice.SocketsOf(configuration, sessions.List));
         ListenerPorts ports = ChildConnections.ReadPorts(configuration);
-        _process = await launcher.StartAsync("The VPN service", engine.Run(File), Splice.EnvironmentFor(configuration));
+        _process = await launcher.StartAsync("The VPN service", engine.Run(File), EngineMemory.Limit(Splice.EnvironmentFor(configuration)));
         sessions.Follow(_process, ports);
         _process.Said += log.Write;
         _record.Write(_process.Pid);
@@ -59,7 +59,7 @@ internal sealed class ChildHost(
     {
         int code = await _process!.Exited.WaitAsync(cancellationToken);
         string words = new ProgramOutcome(code == 0, log.Diagnostics(_process.LastLines)).LastLine;
-        return $"The VPN service exited with code {code}: {UserLists.HideSecrets(words, File)}";
+        return $"The VPN service exited with code {code}: {EngineMemory.ExplainExit(code, UserLists.HideSecrets(words, File))}";
     }
 
     /// <inheritdoc/>

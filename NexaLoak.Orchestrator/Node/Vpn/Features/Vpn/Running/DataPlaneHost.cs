@@ -116,7 +116,8 @@ internal sealed class DataPlaneHost(
         adopted.OnStarting(configuration);
         await meter.ResumeAsync(ByteString.Empty, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         string label = $"{Hash(configuration)} {engine.Kind} {engine.Version} {engine.Program}";
-        Follow(await dataPlane.StartAsync(DataPlaneClient.Engine, engine.Run(File), label, File, Splice.EnvironmentFor(configuration)));
+        Dictionary<string, string> variables = EngineMemory.Limit(Splice.EnvironmentFor(configuration));
+        Follow(await dataPlane.StartAsync(DataPlaneClient.Engine, engine.Run(File), label, File, variables));
     }
 
     /// <inheritdoc/>
@@ -137,7 +138,7 @@ internal sealed class DataPlaneHost(
         Forget();
         return end.Pid == 0
             ? $"The VPN service stopped together with {DataPlaneClient.Unit}. See 'journalctl -u {DataPlaneClient.Unit}'."
-            : $"The VPN service exited with code {end.ExitCode}: {lastLine}";
+            : $"The VPN service exited with code {end.ExitCode}: {EngineMemory.ExplainExit(end.ExitCode, lastLine)}";
     }
 
     /// <summary>Leaves the engine running, after a last reading of its counters in case the machine is shutting down.</summary>
