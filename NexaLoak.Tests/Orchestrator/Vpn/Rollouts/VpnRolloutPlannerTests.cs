@@ -58,6 +58,18 @@ public sealed partial class VpnRolloutPlannerTests
     }
 
     [Test]
+    public void An_overloaded_server_is_not_the_canary()
+    {
+        Serve(3);
+        _log.Require(new Command { ReportOverload = new() { IsOverloaded = true } }, proposer: 1);
+        _log.SetDocument("two");
+
+        Plan();
+
+        Assert.That(Fleet.VpnRollout.Steps.Keys, Is.EqualTo(["n2"]));
+    }
+
+    [Test]
     public void A_failed_canary_rolls_back_template_and_certificate_and_names_the_cause()
     {
         Serve(3);

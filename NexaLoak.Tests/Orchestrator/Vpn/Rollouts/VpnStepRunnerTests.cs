@@ -269,6 +269,7 @@ public sealed class VpnStepRunnerTests : IDisposable
 
         await UntilAsync(() => IsRolledBack() || IsSettled(2), "the rollout ends");
         Assert.That(Fleet.VpnRollout.Rollback?.Cause, Is.EqualTo(cause));
+        Assert.That(HasAskedForDrain(overloaded), "it has users, although no connection lasts");
     }
 
     [Test]

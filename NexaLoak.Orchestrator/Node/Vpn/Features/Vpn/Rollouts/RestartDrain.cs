@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
@@ -58,7 +59,12 @@ internal sealed partial class RestartDrain(
             && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.DrainForRestart)
             && fleet.Services.GetValueOrDefault(site.Node) is not ({ IsStopped: true } or { IsDown: true })
             && isWanted(fleet)
-            && await connections.AnyAsync(cancellationToken);
+            && (await connections.AnyAsync(cancellationToken) || await IsOverloadedAsync());
+
+        // An overloaded server has users, even if none of their connections lasts.
+        async Task<bool> IsOverloadedAsync() =>
+            Overload.IsReported(state.View.Fleet, site.Node)
+            && !await state.WaitAsync(fleet => !Overload.IsReported(fleet, site.Node), Interval, cancellationToken);
     }
 
     /// <inheritdoc/>

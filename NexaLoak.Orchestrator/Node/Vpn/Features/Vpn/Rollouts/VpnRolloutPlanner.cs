@@ -164,7 +164,7 @@ internal static class VpnRolloutPlanner
         [
             .. waiting
                 .Where(server => IsAvailable(fleet, server))
-                .OrderBy(server => (Rank(fleet, server), fleet.Membership.Votes(fleet.Nodes[server]))),
+                .OrderBy(server => (Rank(fleet, server), Overload.IsReported(fleet, server), fleet.Membership.Votes(fleet.Nodes[server]))),
         ];
         if (proven.Length == 0)
         {
