@@ -60,6 +60,19 @@ public sealed class StoppedServiceTests
         );
     }
 
+    [Test]
+    public void Suspended_DNS_updates_need_an_operator_only_until_the_service_answers([Values] bool answers)
+    {
+        FakeLog log = RolloutLog.Create(3);
+        log.Require(FleetBuilder.JudgeService(3, isDown: true));
+        log.Require(FleetBuilder.Observe(3, isUp: answers), proposer: 1);
+        log.Require(FleetBuilder.Observe(3, isUp: answers), proposer: 2);
+
+        FleetSummary summary = FleetSummary.Of(log.State.View.Fleet with { Domain = new(1, "too few serve", "") }, RolloutLog.LeaderView);
+
+        Assert.That(summary.Problems.Any(finding => finding.Problem.Code == "dns_suspended"), Is.EqualTo(!answers));
+    }
+
     [TestCase(7_000, "Handled: The VPN service of n4 is starting")]
     [TestCase(StartupFindings.LimitMs, "NeedsYou: The VPN service of n4 is down")]
     public void A_server_that_has_just_joined_gets_time_to_start(long ageMs, string expected)

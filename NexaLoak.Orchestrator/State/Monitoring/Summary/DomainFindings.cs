@@ -50,7 +50,12 @@ internal static class DomainFindings
             yield return Ipv6Unreachable(fleet, unreachable);
         }
 
-        if (fleet.Domain.Frozen.Length > 0 && (fleet.Domain.Frozen != RemovalGuard.KeepsBanned || DrainedResort(fleet) is not null))
+        // Nothing is left to fix when every failed service answers again.
+        List<ServerSummary> unhealthy = [.. servers.Where(server => server.State != ServerState.Healthy)];
+        bool isRecovering = unhealthy.Count > 0
+            && unhealthy.TrueForAll(server => server.State == ServerState.Down && ServerReview.IsServiceBack(fleet, server.Name));
+        if (fleet.Domain.Frozen.Length > 0 && !isRecovering
+            && (fleet.Domain.Frozen != RemovalGuard.KeepsBanned || DrainedResort(fleet) is not null))
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
