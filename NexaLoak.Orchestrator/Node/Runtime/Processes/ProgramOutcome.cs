@@ -24,7 +24,7 @@ internal sealed record ProgramOutcome(bool IsSuccess, IReadOnlyList<string> Line
         {
             throw new OperatorException(
                 $"'{string.Join(' ', command)}' did not finish within {Patience.TotalSeconds:0} s. "
-                    + $"Check whether the machine is overloaded.", error);
+                    + $"Check whether the machine is overloaded. If it is, try again when its load is lower.", error);
         }
     }
 }
