@@ -260,7 +260,7 @@ public sealed class VpnStepRunnerTests : IDisposable
     [TestCase(2, null)]
     public async Task An_overload_after_the_restart_undoes_only_an_unproven_change(int overloaded, string? cause)
     {
-        await ServeAsync(2);
+        await ServeAsync(servers: overloaded);
         _servers[overloaded - 1].Sessions.Follow(new Users.ListedConnections { StarvedBy = _time });
         _servers[overloaded - 1].IsBroken = configuration => configuration.Contains("good", StringComparison.Ordinal);
         _log.Require(new Command { ReportOverload = new() { IsOverloaded = true } }, overloaded);
