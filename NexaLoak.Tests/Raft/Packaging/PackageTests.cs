@@ -124,6 +124,21 @@ public sealed class PackageTests
             await BuildAsync("counter-2", sources, "", withoutReflection, "-p:DefineConstants=V2"));
     }
 
+    [Test]
+    [Platform("Linux")]
+    public async Task A_native_program_survives_garbage_collections_during_lookups()
+    {
+        Prerequisites.Program("gcc");
+        string project = _folder.CreateSubdirectory("native").FullName;
+        string sources = Path.Combine(Repository.Root, "NexaLoak.Tests", "Raft", "Packaging", "NativeLookups");
+        await BuildInAsync(project, sources, $"""<PackageReference Include="NexaLoak.Raft.Storage.Faster" Version="[{Version}]" />""");
+        await File.WriteAllTextAsync(Path.Combine(project, "nuget.config"), Feeds(withConfiguredSources: true));
+
+        await DotnetCommand.RunAsync(project, "publish", "--use-current-runtime", "-p:PublishAot=true", "-o", "native");
+
+        Assert.That((await ProgramRun.CheckAsync(Path.Combine(project, "native", "Program"))).Trim(), Is.EqualTo("0 wrong"));
+    }
+
     /// <summary>Nor does it need packages: the repository may lie in another one.</summary>
     [Test]
     [Nightly]
