@@ -67,9 +67,9 @@ internal static class LocalNode
 
     /// <summary>Asks it something, and prints what it says.</summary>
     /// <exception cref="OperatorException">It refuses, or does not run.</exception>
-    public static async Task<int> AskAsync(ParseResult arguments, Func<OperatorClient, Task<string>> ask)
+    public static async Task<int> AskAsync(ParseResult arguments, Func<OperatorClient, Task<string>> ask, TimeSpan? timeout = null)
     {
-        using OperatorClient node = Connect(arguments);
+        using OperatorClient node = Connect(arguments, timeout);
         await arguments.InvocationConfiguration.Output.WriteLineAsync(await ask(node));
         return 0;
     }

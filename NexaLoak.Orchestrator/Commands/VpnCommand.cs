@@ -7,12 +7,16 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Commands;
 
 /// <summary><c>nexaloak vpn</c>: the configuration of the fleet's VPN services.</summary>
 internal static class VpnCommand
 {
+    /// <summary>How long a node may take to accept a config, which its engine tests first.</summary>
+    public static readonly TimeSpan ChangeTimeout = ProgramTimeout.Max + TimeSpan.FromMinutes(1);
+
     private static readonly Argument<string> Document = new("FILE")
     {
         Description = "The VPN config template, in the JSON format of V2Ray or Xray. Geo files that it names are taken from its directory.",
@@ -96,7 +100,7 @@ internal static class VpnCommand
 
             Task<VpnTemplateUpdateResponse> SendAsync(bool isDryRun) =>
                 node.CallAsync(VpnOperations.SetTemplate, request, cancellationToken, isDryRun);
-        });
+        }, ChangeTimeout);
     }
 
     private static string Describe(VpnTemplateUpdateResponse update, ParseResult arguments) => arguments.GetValue(LocalNode.Json)
@@ -112,7 +116,7 @@ internal static class VpnCommand
             return Describe(await SendAsync(isDryRun), arguments);
 
             Task<VpnTemplateUpdateResponse> SendAsync(bool isDryRun) => node.CallAsync(VpnOperations.RollBack, request, cancellationToken, isDryRun);
-        });
+        }, ChangeTimeout);
 
     private static async Task<int> ShowAsync(ParseResult arguments, CancellationToken cancellationToken)
     {

@@ -45,25 +45,29 @@ internal static class VpnPresetCommand
     }
 
     private static Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken) =>
-        LocalNode.AskAsync(arguments, async node =>
-        {
-            var request = new PresetRequest(
-                arguments.GetRequiredValue(Name),
-                arguments.GetValue(Target)?.Trim(),
-                arguments.GetValue(OlderClients)
-            );
-            string path = $"vpn/presets/{request.Name}";
-            (string, object?)[] options = [("target", request.Target), ("olderClients", request.OlderClients)];
-            if (arguments.GetValue(Print))
+        LocalNode.AskAsync(
+            arguments,
+            async node =>
             {
-                return await node.GetAsync(V1Url.Of(path, options), cancellationToken);
-            }
+                var request = new PresetRequest(
+                    arguments.GetRequiredValue(Name),
+                    arguments.GetValue(Target)?.Trim(),
+                    arguments.GetValue(OlderClients)
+                );
+                string path = $"vpn/presets/{request.Name}";
+                (string, object?)[] options = [("target", request.Target), ("olderClients", request.OlderClients)];
+                if (arguments.GetValue(Print))
+                {
+                    return await node.GetAsync(V1Url.Of(path, options), cancellationToken);
+                }
 
-            await ImpactOptions.ConfirmAsync(
-                arguments,
-                async () => (await node.CallAsync(PresetOperations.Apply, request, cancellationToken, isDryRun: true)).Template.Impact,
-                cancellationToken
-            );
-            return await node.PostAsync(V1Url.Of(path, [.. options, .. ImpactOptions.ToParameters(arguments)]), "", cancellationToken);
-        });
+                await ImpactOptions.ConfirmAsync(
+                    arguments,
+                    async () => (await node.CallAsync(PresetOperations.Apply, request, cancellationToken, isDryRun: true)).Template.Impact,
+                    cancellationToken
+                );
+                return await node.PostAsync(V1Url.Of(path, [.. options, .. ImpactOptions.ToParameters(arguments)]), "", cancellationToken);
+            },
+            VpnCommand.ChangeTimeout
+        );
 }
