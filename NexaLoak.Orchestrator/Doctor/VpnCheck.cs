@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -46,6 +47,12 @@ internal sealed class VpnCheck(TimeProvider time) : IDoctorCheck
             return Finding.Wrong($"{engine}{error}");
         }
 
+        // An overloaded engine may answer too late for the probe below.
+        if (patient.Status?.Problems?.FirstOrDefault(problem => IsOverloadOf(patient.Status.Node, problem)) is { } overload)
+        {
+            return Finding.Hint($"{engine}{overload.Headline}. {overload.Doing} If it lasts, add a server.");
+        }
+
         return await AnswersAsync(port, cancellationToken) ? Finding.Ok($"{engine}The service answers on port {port.Port}.")
             : settings.Run is VpnRun.Child && !patient.IsRunning ? Finding.Ok($"{engine}The service starts with the node.")
             : settings.Run is VpnRun.Elsewhere
@@ -54,6 +61,9 @@ internal sealed class VpnCheck(TimeProvider time) : IDoctorCheck
                 $"{engine}Nothing answers at {port}: check the VPN config with 'nexaloak vpn show', and the node's log for the cause."
             );
     }
+
+    private static bool IsOverloadOf(string server, VerdictStatus problem) =>
+        problem.Messages?.Doing is { Code: "serves_slowly", Args: { } args } && args["server"].Text == server;
 
     // Where the public address is translated, the server may not reach itself by it.
     private async Task<bool> AnswersAsync(IPEndPoint port, CancellationToken cancellationToken)
