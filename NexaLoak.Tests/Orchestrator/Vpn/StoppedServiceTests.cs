@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -29,8 +30,10 @@ public sealed class StoppedServiceTests
         Assert.That(FleetSummary.Of(log.State.View.Fleet, RolloutLog.LeaderView).Verdict.You, Does.Contain(remedy));
     }
 
-    [Test]
-    public void A_node_that_watches_its_engine_gets_time_to_restart_it([Values] bool watchesEngine)
+    [TestCase(true, 59_000, "Handled: By default, a node restarts")]
+    [TestCase(true, 60_000, "NeedsYou: Restart")]
+    [TestCase(false, 0, "NeedsYou: Restart")]
+    public void A_node_that_watches_its_engine_gets_time_to_restart_it(bool watchesEngine, long ageMs, string expected)
     {
         FakeLog log = RolloutLog.Create(3);
         var result = new CheckResult("", watchesEngine ? CheckResult.Engine : CheckResult.Users);
@@ -39,10 +42,13 @@ public sealed class StoppedServiceTests
         log.Require(FleetBuilder.Observe(3, isUp: false), proposer: 2);
         log.Require(FleetBuilder.JudgeService(3, isDown: true));
 
-        Assert.That(
-            FleetSummary.Of(log.State.View.Fleet, RolloutLog.LeaderView).Verdict.You,
-            Does.StartWith(watchesEngine ? "By default, a node restarts" : "Restart")
-        );
+        FleetData fleet = log.State.View.Fleet with { Domain = new(1, "too few serve", "") };
+
+        Verdict verdict = FleetSummary
+            .Of(fleet, RolloutLog.LeaderView with { NowUnixMs = fleet.Services["n3"].SinceUnixMs + ageMs })
+            .Verdict;
+
+        Assert.That($"{verdict.Level}: {verdict.You}", Does.StartWith(expected));
     }
 
     [Test]

@@ -50,10 +50,11 @@ internal static class DomainFindings
             yield return Ipv6Unreachable(fleet, unreachable);
         }
 
-        // Nothing is left to fix when every failed service answers again.
+        // Nothing is left to fix when every failed service answers again, or is being restarted.
         List<ServerSummary> unhealthy = [.. servers.Where(server => server.State != ServerState.Healthy)];
         bool isRecovering = unhealthy.Count > 0
-            && unhealthy.TrueForAll(server => server.State == ServerState.Down && ServerReview.IsServiceBack(fleet, server.Name));
+            && unhealthy.TrueForAll(server => server.State == ServerState.Down
+                && (ServerReview.IsServiceBack(fleet, server.Name) || VpnFindings.MayRestart(fleet, view, server)));
         if (fleet.Domain.Frozen.Length > 0 && !isRecovering
             && (fleet.Domain.Frozen != RemovalGuard.KeepsBanned || DrainedResort(fleet) is not null))
         {

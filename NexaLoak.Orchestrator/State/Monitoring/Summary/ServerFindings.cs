@@ -91,12 +91,15 @@ internal static class ServerFindings
         OverdueProblem = Message.Of("crashed_not_replaced", $"{Names(servers):servers} {Have(servers)} crashed, without a replacement"),
     }.At(view.NowUnixMs);
 
-    private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers) => new(
-        VerdictLevel.NeedsYou,
-        Message.Of("vpn_down", $"The VPN service of {Names(servers):servers} is down"),
-        Since(servers),
-        Whereabouts(fleet, servers),
-        VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : RemedyForDown(fleet, view, servers));
+    private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers)
+    {
+        Message problem = Message.Of("vpn_down", $"The VPN service of {Names(servers):servers} is down");
+        Message remedy = VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : RemedyForDown(fleet, view, servers);
+        return servers.TrueForAll(server => VpnFindings.MayRestart(fleet, view, server))
+            ? new Verdict(VerdictLevel.Handled, problem, Since(servers), Whereabouts(fleet, servers),
+                Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first."))
+            : new Verdict(VerdictLevel.NeedsYou, problem, Since(servers), Whereabouts(fleet, servers), remedy);
+    }
 
     // A restart does not help a server that cannot build its config.
     private static Message RemedyForDown(FleetData fleet, NodeView view, List<ServerSummary> servers)
@@ -110,12 +113,6 @@ internal static class ServerFindings
         List<ServerSummary> failed =
             [.. configured.Where(server => fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true })];
         IEnumerable<Message> remedies = errors.Concat(configured.Except(failed).Select(server => VpnFindings.StartService(server.Name)));
-        if (failed.Exists(server => fleet.ChecksOf(server.Name).Results.Any(result => result.Target == CheckResult.Engine)))
-        {
-            remedies = remedies.Append(
-                Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first."));
-        }
-
         return Message.Join(" ", failed.Count == 0
             ? remedies
             : remedies.Append(Message.Of("restart_vpn",

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
@@ -6,6 +7,8 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds what is the matter with the VPN services that the fleet runs, beyond whether their ports answer.</summary>
 internal static class VpnFindings
 {
+    private const long RestartMs = TimeSpan.MillisecondsPerMinute;
+
     /// <summary>What starts the VPN services of a new fleet.</summary>
     public static readonly Message SetFirstDocument =
         Message.Of("set_first_config",
@@ -20,6 +23,16 @@ internal static class VpnFindings
         fleet.Services.GetValueOrDefault(server) is { IsStopped: true }
             ? null
             : Refusals(fleet, view).Where(refusal => refusal.Server == server).Select(one => Words.Sentence(one.Why)).FirstOrDefault();
+
+    /// <summary>Whether a server's engine has only just failed, and its node can still restart it.</summary>
+    public static bool MayRestart(FleetData fleet, NodeView view, ServerSummary server) =>
+        server is { State: ServerState.Down, IsEntry: false }
+        && view.NowUnixMs - server.SinceUnixMs < RestartMs
+        && fleet.FindServer(server.Name) is { IsConnected: true }
+        && fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true }
+        && ConfigErrorOf(fleet, view, server.Name) is null
+        && fleet.ChecksOf(server.Name) is { Fault: null } checks
+        && checks.Results.Any(result => result.Target == CheckResult.Engine);
 
     /// <summary>What there is to say of all documents, and of the asked node's own service.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
@@ -101,7 +114,7 @@ internal static class VpnFindings
         Message.Of("vpn_exited", $"The VPN service of {view.Name:server} has exited"),
         view.StartOf(ObservedWaits.EngineRestart),
         $"{view.Name}: {Words.Sentence(view.Vpn.ProcessError)}",
-        TimeSpan.MillisecondsPerMinute,
+        RestartMs,
         fleet.Services.GetValueOrDefault(view.Name) is { IsStopped: true }
             ? StartService(view.Name)
             : Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(view.Vpn.ProcessError):error}"))
