@@ -31,7 +31,7 @@ internal static class CheckFindings
                     "install_haproxy",
                     $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see {Advised.ShowLog(server.Name):show}."
                 )
-                : Remedy(fault.Stage, server.Name)
+                : AwaitRollback(fleet, [server.Name]) ?? Remedy(fault.Stage, server.Name)
         );
 
     /// <summary>One finding for each lasting failure that has removed no server.</summary>
@@ -67,7 +67,7 @@ internal static class CheckFindings
                 : Message.Of("check_fails_on", $"The {first.Fault.StageName:check} check fails on {place:servers}"),
             failures.Min(failure => failure.Result.SinceUnixMs),
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
-            Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
+            AwaitRollback(fleet, names) ?? Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
         );
 
     private static IEnumerable<Verdict> OfReserves(FleetData fleet, long nowUnixMs, List<string> checking) =>
@@ -129,6 +129,13 @@ internal static class CheckFindings
     private static bool HasAlternative(ServerChecks checks, CheckResult failure) =>
         failure.IsRequest
         && checks.Results.Any(other => other is { IsRequest: true, Stage: CheckStage.None } && other.Inbound == failure.Inbound);
+
+    // The change is the likeliest cause on servers that worked before it.
+    private static Message? AwaitRollback(FleetData fleet, List<string> servers) =>
+        fleet.VpnRollout.IsActive
+        && servers.TrueForAll(server => fleet.VpnRollout.RunsCandidate(server) && fleet.VpnRollout.Steps[server].ServedBefore)
+            ? Message.Of("await_rollback", $"The change that is being rolled out may be the cause. Wait for the result of the rollout.")
+            : null;
 
     private static Message SharedCause(CheckStage stage) =>
         stage is CheckStage.Dns or CheckStage.Egress or CheckStage.Response

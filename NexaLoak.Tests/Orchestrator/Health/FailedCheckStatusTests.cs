@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
@@ -49,6 +50,19 @@ internal sealed class FailedCheckStatusTests
             StateOf(Reporting(1, Failed), View with { NowUnixMs = FleetBuilder.Time + 5_000 }),
             Is.EqualTo(ServerState.Healthy),
             "the engine may be restarting"
+        );
+    }
+
+    [Test]
+    public void A_change_on_trial_is_suspected_only_where_the_server_worked_before([Values] bool servedBefore, [Values] bool isExit)
+    {
+        FleetData fleet = Reporting(1, Failed);
+        var step = new VpnStep(VpnStepPhase.Testing, FleetBuilder.Time) { WasServing = servedBefore };
+        fleet = fleet with { VpnRollout = fleet.VpnRollout with { IsActive = true, Steps = fleet.VpnRollout.Steps.Add("n1", step) } };
+
+        Assert.That(
+            FleetSummary.Of(fleet, View with { IsExit = isExit }).Verdict.You,
+            Does.Contain(servedBefore ? "Wait for the result of the rollout" : "firewall")
         );
     }
 
