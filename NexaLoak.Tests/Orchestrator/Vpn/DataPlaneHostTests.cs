@@ -55,6 +55,15 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
         Assert.That(_shelf.Running?.Name, Is.EqualTo("V2Ray 4.34.0"));
     }
 
+    [Test]
+    public async Task The_engine_gets_a_memory_limit()
+    {
+        string variables = $"/proc/{await LeaveEngineAsync()}/environ";
+
+        // The file is empty while a launcher replaces itself with the engine.
+        await Eventually.Holds(() => File.ReadAllText(variables).Contains("GOMEMLIMIT=", StringComparison.Ordinal), "the engine has it");
+    }
+
     [TestCase(true)]
     [TestCase(false)]
     public async Task A_role_change_moves_the_configuration_between_memory_and_disk(bool wasExit)
