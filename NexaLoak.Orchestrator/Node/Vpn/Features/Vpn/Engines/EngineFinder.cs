@@ -32,6 +32,13 @@ internal static partial class EngineFinder
             answer = await ProgramOutcome.OfAsync(launcher, [program, "version"], cancellationToken);
         }
 
+        // Go's runtime reports this before the engine's own code runs.
+        if (answer.Lines.FirstOrDefault(line => line.StartsWith("fatal error: ", StringComparison.Ordinal)) is { } fatal)
+        {
+            throw new OperatorException(
+                $"{program} cannot start: {fatal}. Check the free memory, and the node's environment: a valid limit is GOMEMLIMIT=200MiB.");
+        }
+
         return answer.Lines.Select(line => Banner().Match(line)).FirstOrDefault(match => match.Success) is { } banner
             ? Engine.Named(banner.Value, program)
             : null;
