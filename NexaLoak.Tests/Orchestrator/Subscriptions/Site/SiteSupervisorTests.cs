@@ -47,4 +47,57 @@ internal sealed class SiteSupervisorTests
 
         async Task<int> PidAsync() => (await plane.Client.DescribeAsync(DataPlaneClient.Site)).Pid;
     }
+
+    [Test]
+    [Long]
+    public async Task It_is_restarted_only_when_it_hangs()
+    {
+        using var files = new SiteFiles();
+        using var launcher = new ChildLauncher();
+        await using var plane = new LocalDataPlane();
+        var host = new FakeHost(files.Server.Folder);
+        await host.ConfigureAsync(files.Merge("""{ "html": "home" }""").ToJsonString(), default);
+        var time = new FastProbes();
+        using var supervisor = new SiteSupervisor(files.Server, host, launcher, plane.Client, time, NullLogger<SiteSupervisor>.Instance);
+        await supervisor.PrepareAsync(default);
+        int pid = await PidAsync();
+
+        await supervisor.StartAsync(default);
+        await Eventually.Holds(() => time.Probes >= 5, "the site answers probes");
+        Assert.That(await PidAsync(), Is.EqualTo(pid));
+
+        await ProgramRun.SignalAsync(pid, "STOP");
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                time.Deadlines.Advance(TimeSpan.FromMinutes(1));
+                return await PidAsync() is > 0 and var next && next != pid;
+            },
+            "the site is restarted"
+        );
+        await supervisor.StopAsync(default);
+
+        async Task<int> PidAsync() => (await plane.Client.DescribeAsync(DataPlaneClient.Site)).Pid;
+    }
+
+    /// <summary>Shortens the pause between probes, and lets the test expire their deadlines.</summary>
+    private sealed class FastProbes : TimeProvider
+    {
+        private int _probes;
+
+        public int Probes => Volatile.Read(ref _probes);
+
+        public ManualTimeProvider Deadlines { get; } = new();
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            if (dueTime != TimeSpan.FromMinutes(1))
+            {
+                return base.CreateTimer(callback, state, dueTime == TimeSpan.FromSeconds(10) ? dueTime / 100 : dueTime, period);
+            }
+
+            Interlocked.Increment(ref _probes);
+            return Deadlines.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }

@@ -40,13 +40,14 @@ internal sealed partial class SiteSupervisor(
     private readonly CancellationTokenSource _watching = new();
     private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
     private volatile SiteProcess? _process;
+    private volatile string _httpSocket = "";
     private bool _hasLookedForLeftover;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
 
     /// <summary>
-    /// Restarts the site before the engine starts: Xray measures its target then, and a hung site recovers with the engine.
+    /// Restarts the site before the engine starts: Xray measures its target then.
     /// A failure does not hold the engine back; the controller retries and reports it.
     /// </summary>
     public async Task PrepareAsync(CancellationToken cancellationToken)
@@ -78,7 +79,8 @@ internal sealed partial class SiteSupervisor(
         SiteProcess? process = await ApplyAsync(restarts: false, cancellationToken);
         using var round = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task changed = _changed.Reader.WaitToReadAsync(round.Token).AsTask();
-        await Task.WhenAny(changed, process?.Exited ?? changed);
+        Task? hang = process is null ? null : SiteLiveness.WaitForHangAsync(_httpSocket, Time, round.Token);
+        await Task.WhenAny(changed, process?.Exited ?? changed, hang ?? changed);
         await round.CancelAsync();
         cancellationToken.ThrowIfCancellationRequested();
         if (process is { Exited.IsCompleted: true } && ReferenceEquals(process, _process))
@@ -90,6 +92,11 @@ internal sealed partial class SiteSupervisor(
             }
 
             LogExited(reason);
+        }
+        else if (hang is { IsCompletedSuccessfully: true })
+        {
+            LogHung();
+            await ApplyAsync(restarts: true, cancellationToken);
         }
     }
 
@@ -118,6 +125,7 @@ internal sealed partial class SiteSupervisor(
                 return null;
             }
 
+            _httpSocket = wanted.HttpSocket;
             string label = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{_programVersion.Ticks} {wanted.ToJson()}")));
             if (_process is not { Exited.IsCompleted: false } running || running.Label != label || (restarts && IsStable(running)))
             {
@@ -223,6 +231,9 @@ internal sealed partial class SiteSupervisor(
 
     [LoggerMessage(LogLevel.Warning, "The site has exited; restarting it: {Reason}")]
     private partial void LogExited(string reason);
+
+    [LoggerMessage(LogLevel.Warning, "The site does not answer; restarting it.")]
+    private partial void LogHung();
 
     [LoggerMessage(LogLevel.Warning, "The site: {Line}")]
     private partial void LogOutput(string line);
