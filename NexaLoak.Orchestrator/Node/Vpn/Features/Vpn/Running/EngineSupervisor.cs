@@ -41,6 +41,15 @@ internal sealed partial class EngineSupervisor(
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
 
+    private CrashSeries Crashes => field ??= new(Health, Time);
+
+    /// <inheritdoc/>
+    public override void Dispose()
+    {
+        Crashes.Dispose();
+        base.Dispose();
+    }
+
     /// <summary>Has the service started, unless it runs already.</summary>
     public void Start() => _asked.Writer.TryWrite(true);
 
@@ -123,6 +132,7 @@ internal sealed partial class EngineSupervisor(
             if (Interlocked.Exchange(ref _next, null) is { } next)
             {
                 (_run, _isStale) = (next, true);
+                Crashes.Reset();
             }
 
             if (_isStale || !await host.IsRunningAsync(stopping))
@@ -137,9 +147,17 @@ internal sealed partial class EngineSupervisor(
 
             reporter.OnRunning();
             LogRunning(host.File);
+            long started = Time.GetTimestamp();
             Task<string> ended = host.WaitForEndAsync(round.Token);
             Task asked = _asked.Reader.WaitToReadAsync(round.Token).AsTask();
-            return await Task.WhenAny(ended, asked) == ended ? await ended : null;
+            if (await Task.WhenAny(ended, asked) != ended)
+            {
+                return null;
+            }
+
+            string reason = await ended;
+            Crashes.Add(Time.GetElapsedTime(started), reason);
+            return reason;
         }
         catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
         {
