@@ -96,8 +96,10 @@ internal static class ServerFindings
         Message problem = Message.Of("vpn_down", $"The VPN service of {Names(servers):servers} is down");
         Message remedy = VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : RemedyForDown(fleet, view, servers);
         return servers.TrueForAll(server => VpnFindings.MayRestart(fleet, view, server))
-            ? new Verdict(VerdictLevel.Handled, problem, Since(servers), Whereabouts(fleet, servers),
-                Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first."))
+            ? new Wait(problem, Since(servers), Whereabouts(fleet, servers), VpnFindings.RestartMs, remedy)
+            {
+                Advice = Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first."),
+            }.At(view.NowUnixMs)
             : new Verdict(VerdictLevel.NeedsYou, problem, Since(servers), Whereabouts(fleet, servers), remedy);
     }
 

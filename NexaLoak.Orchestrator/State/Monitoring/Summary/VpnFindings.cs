@@ -7,7 +7,8 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds what is the matter with the VPN services that the fleet runs, beyond whether their ports answer.</summary>
 internal static class VpnFindings
 {
-    private const long RestartMs = TimeSpan.MillisecondsPerMinute;
+    /// <summary>How long a node may take to restart its engine.</summary>
+    public const long RestartMs = TimeSpan.MillisecondsPerMinute;
 
     /// <summary>What starts the VPN services of a new fleet.</summary>
     public static readonly Message SetFirstDocument =
