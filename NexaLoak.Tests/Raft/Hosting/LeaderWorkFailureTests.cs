@@ -51,7 +51,8 @@ internal sealed class LeaderWorkFailureTests
     {
         await using var cluster = new NodeCluster(2, configure: NodeCluster.Steady);
         RaftNode leader = await cluster.SettledLeaderAsync();
-        Task running = new Job(leader, new Script { Failure = new IOException("down") }).RunAsync(CancellationToken.None);
+        var script = new Script { Failure = new IOException("down") };
+        Task running = new Job(leader, script).RunAsync(CancellationToken.None);
         await Eventually.Holds(IsReported, "the failure is reported");
 
         await leader.TransferLeadershipAsync();
@@ -60,7 +61,8 @@ internal sealed class LeaderWorkFailureTests
         await Eventually.Holds(IsReported, "the work runs again");
 
         await cluster.StopAsync(leader.Id);
-        await running.WaitAsync(Eventually.Limit);
+        await script.AdvanceUntilAsync(() => running.IsCompleted, "the work ends with its node");
+        await running;
 
         bool IsReported() => RaftHealth.Evaluate(leader.Status).Reason.Contains("Job", StringComparison.Ordinal);
     }
@@ -85,7 +87,8 @@ internal sealed class LeaderWorkFailureTests
         await Eventually.Holds(() => IsHealthy(leader), "the report ends");
 
         await cluster.StopAsync(leader.Id);
-        await running.WaitAsync(Eventually.Limit);
+        await script.AdvanceUntilAsync(() => running.IsCompleted, "the work ends with its node");
+        await running;
     }
 
     /// <summary>The exit code belongs to the whole test process.</summary>
