@@ -41,7 +41,7 @@ public sealed class EngineTests
 
     [TestCase(Xray, false, "is Xray 26.7.28. Correct vpn.engine or vpn.program.")]
     [TestCase("echo Xray 25.1.1", true, "Upgrade it to 26.5.3 or later.")]
-    [TestCase("echo 'fatal error: malformed GOMEMLIMIT' >&2; exit 2", true, "cannot start: fatal error: malformed GOMEMLIMIT.")]
+    [TestCase("echo 'fatal error: out of memory' >&2; exit 2", true, "cannot start: fatal error: out of memory.")]
     [TestCase("echo hello", true, "does not identify itself as V2Ray or Xray.")]
     public void Programs_that_can_not_serve_are_refused(string body, bool isXray, string remedy)
     {

@@ -65,6 +65,9 @@ internal sealed class ChildLauncher : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+
+        // It is meant for the VPN engine alone, which gets it in a normalized form.
+        start.Environment.Remove("GOMEMLIMIT");
         foreach ((string variable, string value) in environment ?? new Dictionary<string, string>())
         {
             start.Environment[variable] = value;

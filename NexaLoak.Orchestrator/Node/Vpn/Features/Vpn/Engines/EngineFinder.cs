@@ -35,8 +35,7 @@ internal static partial class EngineFinder
         // Go's runtime reports this before the engine's own code runs.
         if (answer.Lines.FirstOrDefault(line => line.StartsWith("fatal error: ", StringComparison.Ordinal)) is { } fatal)
         {
-            throw new OperatorException(
-                $"{program} cannot start: {fatal}. Check the free memory, and the node's environment: a valid limit is GOMEMLIMIT=200MiB.");
+            throw new OperatorException($"{program} cannot start: {fatal}. Check the free memory, and the node's environment.");
         }
 
         return answer.Lines.Select(line => Banner().Match(line)).FirstOrDefault(match => match.Success) is { } banner

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>
@@ -8,17 +10,34 @@ internal static class EngineMemory
 {
     private const string Variable = "GOMEMLIMIT";
     private const int KilledExitCode = 137;
+    private const ulong MinBytes = 16 << 20;
 
     // For the system, socket buffers and the fleet's other processes.
     private const long ReserveBytes = 200 << 20;
     private const double MinShare = 0.55;
 
-    /// <summary>Adds the limit to an engine's variables, unless the operator has set one.</summary>
+    /// <summary>Adds the operator's limit, or else the default, to an engine's variables.</summary>
+    /// <exception cref="OperatorException">The operator's limit is invalid.</exception>
     public static Dictionary<string, string> Limit(Dictionary<string, string> variables) =>
         new(variables)
         {
             // The threshold is 90 % of the machine's memory, or of a container's limit.
-            [Variable] = Environment.GetEnvironmentVariable(Variable) ?? LimitFor(GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes),
+            [Variable] = Environment.GetEnvironmentVariable(Variable)?.Trim() is { Length: > 0 } typed
+                ? Parse(typed)
+                : LimitFor(GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes),
+        };
+
+    /// <summary>Converts an amount to Go's syntax. A Go program does not start with any other, such as "200MB".</summary>
+    /// <exception cref="OperatorException">It is no amount, or so small that the engine would do nothing but collect.</exception>
+    public static string Parse(string typed) =>
+        (typed.Equals("off", StringComparison.OrdinalIgnoreCase) ? 0 : ByteSize.Read(typed) ?? ByteSize.Read($"{typed}B")) switch
+        {
+            0 => "off",
+            >= MinBytes and var bytes => $"{bytes >> 20}MiB",
+            _ => throw new OperatorException(
+                $"{Variable}={typed} is not an amount of at least {ByteSize.Describe(MinBytes)}. "
+                    + "Remove it from the node's environment or write a value such as 200MB, and restart the node."
+            ),
         };
 
     public static string LimitFor(long usableBytes) => $"{Math.Max(usableBytes - ReserveBytes, (long)(usableBytes * MinShare)) >> 20}MiB";
