@@ -93,8 +93,9 @@ internal sealed partial class SiteSupervisor(
 
             LogExited(reason);
         }
-        else if (hang is { IsCompletedSuccessfully: true })
+        else if (hang is { IsCompleted: true, IsCanceled: false })
         {
+            await hang;
             LogHung();
             await ApplyAsync(restarts: true, cancellationToken);
         }
