@@ -132,6 +132,29 @@ public sealed class EngineSupervisorTests
     }
 
     [Test]
+    public async Task Repeated_crashes_stay_in_the_status_until_a_new_config_is_tried()
+    {
+        using var folder = new TempDirectory();
+        var time = new ManualTimeProvider();
+        VpnSettings settings = new(443) { Run = VpnRun.Child };
+        await using var host = new FakeHost(folder.Path);
+        host.OnRun = token => Task.Delay(host.Starts.Count <= 3 ? TimeSpan.FromSeconds(15) : Timeout.InfiniteTimeSpan, time, token);
+        using var supervisor = new EngineSupervisor(settings, host, new VpnReporter(settings), time, NullLogger<EngineSupervisor>.Instance);
+        File.WriteAllText(host.File, "{}");
+        await supervisor.StartAsync(CancellationToken.None);
+        supervisor.Start();
+        await time.AdvanceUntilAsync(() => supervisor.Runs == 4, "it runs after three crashes");
+
+        supervisor.Restart();
+        await Eventually.Holds(() => supervisor.Runs == 5, "the node has restarted it");
+        Assert.That(supervisor.Health.DegradedSince, Is.Not.Null);
+
+        await supervisor.TryOutAsync(TimeSpan.Zero, CancellationToken.None);
+        Assert.That(supervisor.Health.DegradedSince, Is.Null);
+        await supervisor.StopAsync(CancellationToken.None);
+    }
+
+    [Test]
     public async Task A_unit_that_ended_too_often_can_be_started()
     {
         using var script = new Script(SystemCtl);

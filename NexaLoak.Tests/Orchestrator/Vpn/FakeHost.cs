@@ -30,6 +30,9 @@ internal sealed class FakeHost(string folder) : IServiceHost
     /// <summary>Whether the service exits right after a start with a configuration.</summary>
     public Predicate<string> Exits { get; set; } = _ => false;
 
+    /// <summary>Completes when the running service crashes.</summary>
+    public Func<CancellationToken, Task> OnRun { get; set; } = cancellationToken => Task.Delay(Timeout.Infinite, cancellationToken);
+
     /// <summary>Called with each configuration, after it was written.</summary>
     public Action<string> OnConfigure { get; set; } = _ => { };
 
@@ -59,7 +62,12 @@ internal sealed class FakeHost(string folder) : IServiceHost
 
     public async Task<string> WaitForEndAsync(CancellationToken cancellationToken)
     {
-        await Task.Delay(_isRunning ? Timeout.Infinite : 0, cancellationToken);
+        if (_isRunning)
+        {
+            await OnRun(cancellationToken);
+            _isRunning = false;
+        }
+
         return "It has exited.";
     }
 

@@ -41,7 +41,7 @@ internal sealed partial class EngineSupervisor(
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
 
-    private CrashSeries Crashes => field ??= new(Health, Time);
+    private CrashSeries Crashes => LazyInitializer.EnsureInitialized(ref field, () => new CrashSeries(Health, Time));
 
     /// <inheritdoc/>
     public override void Dispose()
@@ -49,6 +49,9 @@ internal sealed partial class EngineSupervisor(
         Crashes.Dispose();
         base.Dispose();
     }
+
+    /// <summary>Removes repeated crashes from the status, because their cause may have been fixed.</summary>
+    public void ForgetCrashes() => Crashes.Reset();
 
     /// <summary>Has the service started, unless it runs already.</summary>
     public void Start() => _asked.Writer.TryWrite(true);
@@ -71,6 +74,7 @@ internal sealed partial class EngineSupervisor(
     /// <returns>How it has ended; <c>null</c> when it has not.</returns>
     public async Task<string?> TryOutAsync(TimeSpan probation, CancellationToken stopping)
     {
+        ForgetCrashes();
         ServiceRun run = AskForRun();
         await Task.WhenAny(run.Begun.Task, run.Ended.Task).WaitAsync(stopping);
         await Task.WhenAny(run.Ended.Task, Task.Delay(probation, Time, stopping));
@@ -132,7 +136,6 @@ internal sealed partial class EngineSupervisor(
             if (Interlocked.Exchange(ref _next, null) is { } next)
             {
                 (_run, _isStale) = (next, true);
-                Crashes.Reset();
             }
 
             if (_isStale || !await host.IsRunningAsync(stopping))

@@ -49,6 +49,7 @@ internal sealed class ServiceSteering(
     private async Task RestartAsync(ServiceVerdict asked, CancellationToken cancellationToken)
     {
         (int run, long begun) = (keeper.Runs, Time.GetTimestamp());
+        keeper.ForgetCrashes();
         keeper.Restart();
         while (Time.GetElapsedTime(begun) < EngineSupervisor.StartupTime
             && state.View.Fleet is var fleet && fleet.RestartDrains.Contains(site.Node)
