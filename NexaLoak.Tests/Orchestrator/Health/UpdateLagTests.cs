@@ -97,6 +97,24 @@ internal sealed class UpdateLagTests
         Assert.That(LagsAfter(30), Is.EqualTo(["n3: the node has not confirmed the latest VPN config"]));
     }
 
+    [TestCase(2, "", 144)]
+    [TestCase(2, "A file is missing.", 24)]
+    [TestCase(1, "", 24)]
+    public void An_overloaded_server_gets_more_time_only_to_test_a_config(int version, string refusal, int limitSeconds)
+    {
+        _fleet = _fleet with
+        {
+            Vpn = Stable with { Version = (ulong)version },
+            Users = _fleet.Users.Set(Anna),
+            DocumentUses = _fleet.DocumentUses.SetItem("n3", new DocumentUse(1, refusal)),
+            Checks = _fleet.Checks.SetItem("n3", _fleet.ChecksOf("n3") with { OverloadedSinceUnixMs = 1 }),
+        };
+        Confirm("n1", "n2");
+
+        Assert.That(LagsAfter(limitSeconds - 1), Is.Empty);
+        Assert.That(LagsAfter(1), Has.One.StartWith("n3"));
+    }
+
     [Test]
     public void Nobody_lags_if_most_servers_do()
     {

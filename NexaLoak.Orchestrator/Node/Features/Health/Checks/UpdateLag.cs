@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
@@ -16,6 +17,7 @@ internal sealed class UpdateLag(TimeProvider time)
 
     // The lag faults of earlier versions begin like this too.
     private const string Prefix = "the node has not ";
+    private const string UsersPart = "user change";
 
     private Dictionary<(string Server, string Part), Stall> _stalls = [];
     private Dictionary<string, AppliedState> _assumed = [];
@@ -42,10 +44,13 @@ internal sealed class UpdateLag(TimeProvider time)
             {
                 // A new leader takes over the verdicts of the last one.
                 Stall? last = _stalls.GetValueOrDefault((server, part));
-                Stall stall = stalls[(server, part)] = reported.Equals(last?.Reported)
+                Stall stall = reported.Equals(last?.Reported)
                     ? last
                     : new Stall(reported, time.GetTimestamp(), IsInherited: last is null && IsLag(fleet.ChecksOf(server).Fault));
-                if (stall.IsInherited || time.GetElapsedTime(stall.Since) >= Limit)
+                TimeSpan age = time.GetElapsedTime(stall.Since);
+                bool isSlow = stall.IsSlow || (age < Limit && IsTestingSlowly(fleet, server));
+                stalls[(server, part)] = stall with { IsSlow = isSlow };
+                if (stall.IsInherited || age >= Limit + (isSlow ? ProgramTimeout.Max : TimeSpan.Zero))
                 {
                     faults.TryAdd(server, new CheckFault(CheckStage.Users, $"{Prefix}confirmed the latest {part}"));
                 }
@@ -56,6 +61,12 @@ internal sealed class UpdateLag(TimeProvider time)
         _stalls = stalls;
         return 2 * faults.Count > live.Length ? [] : faults;
     }
+
+    // The engine's test of a config shows no progress, and user changes wait for it.
+    private bool IsTestingSlowly(FleetData fleet, string server) =>
+        Overload.IsReported(fleet, server)
+        && fleet.DocumentUses.GetValueOrDefault(server) is { Refusal: "" }
+        && OutdatedParts(fleet, server).Any(outdated => outdated.Part != UsersPart);
 
     private IEnumerable<(string Part, object Reported)> OutdatedParts(FleetData fleet, string server)
     {
@@ -82,7 +93,7 @@ internal sealed class UpdateLag(TimeProvider time)
 
         if (applied.Users != wanted.Users && checks.Results.Any(result => result.Target == CheckResult.Users))
         {
-            yield return ("user change", applied.Users);
+            yield return (UsersPart, applied.Users);
         }
     }
 
@@ -93,5 +104,5 @@ internal sealed class UpdateLag(TimeProvider time)
         : IsLag(fleet.ChecksOf(server).Fault) ? new AppliedState(0, "")
         : AppliedState.WantedOn(fleet, server);
 
-    private sealed record Stall(object Reported, long Since, bool IsInherited);
+    private sealed record Stall(object Reported, long Since, bool IsInherited, bool IsSlow = false);
 }
