@@ -103,6 +103,8 @@ internal static class Advised
 
     public static Message StartVpn(string name) => Command("startVpnService", $"vpn start {name}", ("name", name));
 
+    public static Message RestartVpn(string name) => Command("restartVpnService", $"vpn restart {name}", ("name", name));
+
     public static Message EditConfig() => Command("setVpnTemplate", "vpn set");
 
     public static Message SetConfig() => Command("setVpnTemplate", "vpn set FILE");

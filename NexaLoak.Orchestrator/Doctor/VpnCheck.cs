@@ -58,7 +58,8 @@ internal sealed class VpnCheck(TimeProvider time) : IDoctorCheck
             : settings.Run is VpnRun.Elsewhere
                 ? Finding.Wrong($"Nothing answers at {port}: start the VPN service, or set vpn.run so that the node runs it.")
             : Finding.Wrong(
-                $"{engine}Nothing answers at {port}: check the VPN config with 'nexaloak vpn show', and the node's log for the cause."
+                $"{engine}Nothing answers at {port}: run 'nexaloak vpn restart {patient.Configuration.Self.Name}'. If that does not help, "
+                    + "check the VPN config with 'nexaloak vpn show', and the node's log for the cause."
             );
     }
 

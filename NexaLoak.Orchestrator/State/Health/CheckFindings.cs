@@ -31,7 +31,7 @@ internal static class CheckFindings
                     "install_haproxy",
                     $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see {Advised.ShowLog(server.Name):show}."
                 )
-                : AwaitRollback(fleet, [server.Name]) ?? Remedy(fault.Stage, server.Name)
+                : AwaitRollback(fleet, [server.Name]) ?? RestartIfHung(fleet, server.Name) ?? Remedy(fault.Stage, server.Name)
         );
 
     /// <summary>One finding for each lasting failure that has removed no server.</summary>
@@ -67,7 +67,9 @@ internal static class CheckFindings
                 : Message.Of("check_fails_on", $"The {first.Fault.StageName:check} check fails on {place:servers}"),
             failures.Min(failure => failure.Result.SinceUnixMs),
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
-            AwaitRollback(fleet, names) ?? Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
+            AwaitRollback(fleet, names)
+                ?? RestartIfHung(fleet, names[0])
+                ?? Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
         );
 
     private static IEnumerable<Verdict> OfReserves(FleetData fleet, long nowUnixMs, List<string> checking) =>
@@ -83,6 +85,18 @@ internal static class CheckFindings
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Detail:error}."),
             Remedy(first.Stage, place)
         );
+
+    /// <summary>The remedy for a server whose node reports that the engine hangs; otherwise <c>null</c>.</summary>
+    public static Message? RestartIfHung(FleetData fleet, string server) =>
+        fleet.FindServer(server) is { RunsEngine: true }
+        && fleet.Services.GetValueOrDefault(server) is not { IsStopped: true }
+        && fleet.ChecksOf(server).Results.Any(result => result.Stage is CheckStage.Engine)
+            ? Message.Of(
+                "restart_hung_engine",
+                $"The engine of {server:server} hangs, and its node restarts it at most every five minutes. "
+                    + $"To restart it now, run {Advised.RestartVpn(server):restart}."
+            )
+            : null;
 
     /// <summary>The fault that a server is down for; <c>null</c> for none, and if an operator has stopped its service.</summary>
     public static CheckFault? FaultOf(FleetData fleet, string server) =>

@@ -14,6 +14,9 @@ internal sealed record VpnReport(VpnServiceState State, string Engine, ulong Doc
     /// <summary>Whether an inbound accepts any active user; <c>null</c> if there is none, or before a config is applied.</summary>
     public bool? AcceptsUsers { get; init; }
 
-    /// <summary>Both errors; empty when all is well.</summary>
-    public string Error => $"{DocumentError} {ProcessError}".Trim();
+    /// <summary>Both errors, without repeating a shared cause; empty when all is well.</summary>
+    public string Error =>
+        DocumentError.Contains(ProcessError.TrimEnd('.'), StringComparison.Ordinal)
+            ? DocumentError
+            : $"{DocumentError} {ProcessError}".Trim();
 }

@@ -67,6 +67,20 @@ internal sealed class FailedCheckStatusTests
     }
 
     [Test]
+    public void A_hung_engine_is_named_with_the_command_that_restarts_it([Values] bool isPortDown, [Values] bool isExit)
+    {
+        FakeLog log = LogReporting(1, new CheckResult("", CheckResult.Engine, CheckStage.Engine, "it does not answer"));
+        log.Send(FleetBuilder.See(1, isPortDown ? ServiceState.Down : ServiceState.Up));
+        log.Send(FleetBuilder.JudgeService(1, isPortDown));
+        FleetData fleet = log.State.View.Fleet;
+
+        Assert.That(
+            FleetSummary.Of(fleet, View with { IsExit = isExit }).Verdict.You,
+            Does.Contain("n1 hangs").And.Contain("'nexaloak vpn restart n1'")
+        );
+    }
+
+    [Test]
     public void An_exit_node_does_not_claim_to_serve()
     {
         var summary = FleetSummary.Of(Extract.For(Reporting(3, Failed), "n1"), View with { IsExit = true });
@@ -86,7 +100,9 @@ internal sealed class FailedCheckStatusTests
 
     private static ServerState StateOf(FleetData fleet, NodeView view) => FleetSummary.Of(fleet, view).Servers.Single().State;
 
-    private static FleetData Reporting(int count, params CheckResult[] results)
+    private static FleetData Reporting(int count, params CheckResult[] results) => LogReporting(count, results).State.View.Fleet;
+
+    private static FakeLog LogReporting(int count, params CheckResult[] results)
     {
         var log = new FakeLog();
         log.AddHealthyNodes(count);
@@ -97,6 +113,6 @@ internal sealed class FailedCheckStatusTests
             Assert.That(log.Send(new Command { ReportChecks = report }, (ulong)node).Accepted);
         }
 
-        return log.State.View.Fleet;
+        return log;
     }
 }

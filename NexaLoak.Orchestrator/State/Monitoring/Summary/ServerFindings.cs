@@ -109,7 +109,8 @@ internal static class ServerFindings
         Message? ErrorOf(ServerSummary server) => server.IsEntry
             ? Message.Of("check_entry",
                 $"Run 'nexaloak doctor' on the entry server {server.Name:server}, and allow connections to it from abroad.")
-            : VpnFindings.ConfigErrorOf(fleet, view, server.Name) is { } error ? new Message(error) : null;
+            : VpnFindings.ConfigErrorOf(fleet, view, server.Name) is { } error ? new Message(error)
+            : CheckFindings.RestartIfHung(fleet, server.Name);
         List<ServerSummary> configured = [.. servers.Where(server => ErrorOf(server) is null)];
         IEnumerable<Message> errors = servers.Select(ErrorOf).OfType<Message>();
         List<ServerSummary> failed =
@@ -151,7 +152,7 @@ internal static class ServerFindings
     {
         // The domain never names those that only others lead to.
         List<ServerSummary> hidden = [.. servers.Where(server => !fleet.Server(fleet.Nodes[server.Name]).HasPublicAddress)];
-        List<ServerSummary> shown = [.. servers.Except(hidden)];
+        List<ServerSummary> shown = [.. servers.Except(hidden).Where(server => !server.IsPublished)];
         Message domain = shown.Count == 0 ? "" :
             Message.Of("published_after_test", $"{Names(shown):servers} will be published in DNS after passing the test.");
         Message relays = hidden.Count == 0
@@ -162,7 +163,7 @@ internal static class ServerFindings
         return new Wait(
             Message.Of("servers_tested", $"{Names(servers):servers} {Are(servers)} being tested"),
             since,
-            Message.Join(" ", domain, relays),
+            Message.Join(" ", domain, relays, Whereabouts(fleet, [.. servers.Except(hidden).Except(shown)])),
             limit,
             Message.Of("check_vpn_port",
                 $"Run 'nexaloak doctor' on {Names(servers):servers}, and open the VPN port in the provider's firewall."))

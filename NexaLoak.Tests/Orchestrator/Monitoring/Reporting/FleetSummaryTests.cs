@@ -126,6 +126,21 @@ internal sealed class FleetSummaryTests
         return cases.Select(one => new TestCaseData(one).SetArgDisplayNames(one.Name));
     }
 
+    [Test]
+    public void A_recovering_server_that_has_stayed_in_DNS_is_not_announced_for_it()
+    {
+        FleetData fleet = Build();
+        fleet = fleet with { Services = fleet.Services.Add("n3", ServiceVerdict.None with { IsDown = true }) };
+
+        Assert.That(FleetSummary.Of(fleet, View).Verdict.Doing, Is.EqualTo("n3 is still in DNS."));
+    }
+
+    [TestCase("Version 2 is not in use: The port is taken. Fix the cause.", "Version 2 is not in use: The port is taken. Fix the cause.")]
+    [TestCase("A file is missing.", "A file is missing. The port is taken.")]
+    [TestCase("", "The port is taken.")]
+    public void An_engine_error_is_shown_once(string refusal, string expected) =>
+        Assert.That((Serving with { DocumentError = refusal, ProcessError = "The port is taken." }).Error, Is.EqualTo(expected));
+
     [TestCaseSource(nameof(Cases))]
     public void It_says_who_has_to_act_and_how_each_server_is(SummaryCase expected)
     {

@@ -45,7 +45,7 @@ internal sealed class AppliedUsersCheck
         bool lags = differing.Overlaps(_differing) && (progress == 0 || progress == _progress);
         (_differing, _checked, _progress) = (differing, (users, applied), progress);
         return lags
-            ? new CheckResult("", CheckResult.Users, CheckStage.Users, "the engine has not applied a user change")
+            ? new CheckResult("", CheckResult.Users, CheckStage.Users, "a user change is missing from the engine's config file")
             : new CheckResult("", CheckResult.Users);
     }
 }
