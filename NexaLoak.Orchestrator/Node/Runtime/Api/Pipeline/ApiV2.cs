@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Operator;
@@ -83,10 +84,17 @@ internal static partial class ApiV2
                     );
                 default:
                     LogFailure(http.RequestServices.GetRequiredService<ILogger<RequestPipeline>>(), http.GetEndpoint()?.DisplayName, error);
-                    return new ApiProblem(ApiError.Internal, "The node's log has the cause. Please report it as a bug.");
+                    return new ApiProblem(ApiError.Internal, DescribeFailure(error));
             }
         }
     }
+
+    // A positive HResult is the operating system's error number. The exception's own message would reveal a path.
+    private static string DescribeFailure(Exception error) =>
+        error is IOException { HResult: > 0 }
+            ? $"The node cannot use a file: {Marshal.GetPInvokeErrorMessage(error.HResult)}. "
+                + "Its log names the file. Fix the cause, and try again."
+            : "The node's log has the cause. Please report it as a bug.";
 
     private static async Task ServeAsync(ApiOperation operation, HttpContext http)
     {
