@@ -150,7 +150,7 @@ internal sealed partial class RunningUsers(
             }
         }
 
-        LogChanged(update.Changes.Count(change => change.Seat is not null), update.RemovedLabels.Count());
+        LogChanged(update.AddedLabels.Count(), update.RemovedLabels.Count());
 
         // An engine that has started meanwhile may have read the previous file. Newer changes would not be in this one, so they wait.
         if (toldRun is null || (toldRun != service.Runs && await TryTellAsync(update, latest: null, isProgress, stopping) is null))

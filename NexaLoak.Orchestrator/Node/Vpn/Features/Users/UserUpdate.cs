@@ -25,7 +25,9 @@ internal sealed class UserUpdate(JsonObject root)
     /// <summary>The latest changes of each label, whether or not they were sent.</summary>
     public IReadOnlyList<UserChange> Changes { get; private set; } = [];
 
-    public IEnumerable<string> RemovedLabels => Changes.Where(IsRemoval).Select(change => change.Label);
+    public IEnumerable<string> AddedLabels => Changes.Where(change => !IsRemoval(change)).Select(change => change.Label).Distinct();
+
+    public IEnumerable<string> RemovedLabels => Changes.Where(IsRemoval).Select(change => change.Label).Distinct();
 
     /// <summary>The first change that has yet to be sent; <c>null</c> for none.</summary>
     public UserChange? Next => _pending.TryPeek(out UserChange? next) ? next : null;
