@@ -1,0 +1,33 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>
+/// The pipe of an engine's standard output. The engine drops log lines when it is full, and their connections then have no known owner.
+/// A wave of reconnections fills the default 64 KiB in about a second.
+/// </summary>
+internal static partial class AccessLogPipe
+{
+    // The value of fs.pipe-max-size on the fleet's servers. Only unread data takes memory.
+    private const int Bytes = 512 << 10;
+    private const int SetPipeSize = 1031;
+
+    /// <summary>Asks for a larger buffer. The default stays if the system's limits forbid that.</summary>
+    public static void Enlarge(int pid)
+    {
+        try
+        {
+            using SafeFileHandle pipe = File.OpenHandle($"/proc/{pid}/fd/1", share: FileShare.ReadWrite);
+            _ = Fcntl(pipe, SetPipeSize, Bytes);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The engine has exited, which its supervisor reports, or its descriptors are inaccessible, which a disconnect reports.
+        }
+    }
+
+    [LibraryImport("libc", EntryPoint = "fcntl")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Fcntl(SafeFileHandle file, int command, int argument);
+}
