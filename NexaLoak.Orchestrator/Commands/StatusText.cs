@@ -144,6 +144,11 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"VPN service of {status.Node}: {vpn.Text}";
         }
 
+        if (status.Vpn?.Warning is { } vpnWarning)
+        {
+            yield return $"! {vpnWarning}";
+        }
+
         if (status.Vpn?.Document is { } document)
         {
             string author = document.Author is null ? "" : $" by {document.Author}";

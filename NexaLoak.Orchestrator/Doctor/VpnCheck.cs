@@ -53,8 +53,13 @@ internal sealed class VpnCheck(TimeProvider time) : IDoctorCheck
             return Finding.Hint($"{engine}{overload.Headline}. {overload.Doing} If it lasts, add a server.");
         }
 
-        return await AnswersAsync(port, cancellationToken) ? Finding.Ok($"{engine}The service answers on port {port.Port}.")
-            : settings.Run is VpnRun.Child && !patient.IsRunning ? Finding.Ok($"{engine}The service starts with the node.")
+        if (await AnswersAsync(port, cancellationToken))
+        {
+            string answers = $"{engine}The service answers on port {port.Port}.";
+            return patient.Status?.Vpn?.Warning is { } warning ? Finding.Hint($"{answers} {warning}") : Finding.Ok(answers);
+        }
+
+        return settings.Run is VpnRun.Child && !patient.IsRunning ? Finding.Ok($"{engine}The service starts with the node.")
             : settings.Run is VpnRun.Elsewhere
                 ? Finding.Wrong($"Nothing answers at {port}: start the VPN service, or set vpn.run so that the node runs it.")
             : Finding.Wrong(

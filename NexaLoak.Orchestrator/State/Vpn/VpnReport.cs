@@ -14,6 +14,12 @@ internal sealed record VpnReport(VpnServiceState State, string Engine, ulong Doc
     /// <summary>Whether an inbound accepts any active user; <c>null</c> if there is none, or before a config is applied.</summary>
     public bool? AcceptsUsers { get; init; }
 
+    /// <summary>The last exit of a running engine that the node did not ask for; <c>null</c> for none.</summary>
+    public (long UnixMs, string Reason)? LastCrash { get; init; }
+
+    /// <summary>Why a setting of the engine is ignored; empty for none.</summary>
+    public string IgnoredSetting { get; init; } = "";
+
     /// <summary>Both errors, without repeating a shared cause; empty when all is well.</summary>
     public string Error =>
         DocumentError.Contains(ProcessError.TrimEnd('.'), StringComparison.Ordinal)

@@ -1,10 +1,12 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
 
-/// <summary>When an engine's crashes degrade its supervisor.</summary>
+/// <summary>How an engine's crashes appear in the status.</summary>
 [Parallelizable]
 public sealed class CrashSeriesTests
 {
@@ -16,7 +18,7 @@ public sealed class CrashSeriesTests
     {
         var time = new ManualTimeProvider();
         var health = new ControllerHealth(time);
-        using var crashes = new CrashSeries(health, time);
+        using var crashes = new CrashSeries(health, new VpnReporter(new VpnSettings(443)), time);
         for (int crash = 0; crash < count; crash++)
         {
             time.Advance(TimeSpan.FromSeconds(runSeconds));
@@ -28,5 +30,21 @@ public sealed class CrashSeriesTests
 
         time.Advance(TimeSpan.FromMinutes(2));
         Assert.That(health.DegradedSince, Is.Null);
+    }
+
+    [Test]
+    public void A_single_crash_is_a_warning_for_a_day()
+    {
+        var time = new ManualTimeProvider();
+        var reporter = new VpnReporter(new VpnSettings(443));
+        using var crashes = new CrashSeries(new ControllerHealth(time), reporter, time);
+
+        crashes.Add(TimeSpan.FromHours(1), "It was killed.");
+        reporter.OnRunning();
+
+        Assert.That(WarningAfter(hours: 23), Does.EndWith("It was killed."));
+        Assert.That(WarningAfter(hours: 24), Is.Empty);
+
+        string WarningAfter(int hours) => VpnReview.Warning(reporter.Report, time.GetUtcNow().AddHours(hours).ToUnixTimeMilliseconds());
     }
 }

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NUnit.Framework;
 
@@ -26,11 +25,8 @@ public sealed class EngineMemoryTests
         Assert.That(EngineMemory.Parse(typed), Is.EqualTo(expected));
 
     [Test]
-    public void Anything_else_is_refused([Values("200", "50%", "-1MB", "much")] string typed) =>
-        Assert.That(
-            () => EngineMemory.Parse(typed),
-            Throws.TypeOf<OperatorException>().With.Message.StartsWith($"GOMEMLIMIT={typed} is not")
-        );
+    public void Anything_else_is_no_limit([Values("", "200", "50%", "-1MB", "2OOMB")] string typed) =>
+        Assert.That(EngineMemory.Parse(typed), Is.Null);
 
     [Test]
     public void It_joins_the_other_variables()

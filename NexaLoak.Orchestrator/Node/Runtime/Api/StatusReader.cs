@@ -152,6 +152,7 @@ internal sealed class StatusReader(
         fleet.Vpn.Version == 0 ? null : new VpnDocumentStatus(
             fleet.Vpn.Version, fleet.Vpn.Author.NullIfEmpty(), fleet.Vpn.Node.NullIfEmpty(), DateTimeOffset.FromUnixTimeMilliseconds(fleet.Vpn.SetUnixMs)))
     {
+        Warning = VpnReview.Warning(own.Vpn, own.NowUnixMs).NullIfEmpty(),
         Users = fleet.Users.Users.Count,
         Traffic = fleet.Traffic.Servers.IsEmpty || own.IsExit ? null : Traffic(fleet.Traffic, own.NowUnixMs),
     };

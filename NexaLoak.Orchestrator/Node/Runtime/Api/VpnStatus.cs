@@ -9,6 +9,9 @@ namespace NexaLoak.Orchestrator.Api;
 /// <param name="Document">The newest document; <c>null</c> before the first.</param>
 internal sealed record VpnStatus(string State, string Text, string? Engine, ulong DocumentVersion, string? Error, VpnDocumentStatus? Document)
 {
+    /// <summary>A crash in the last 24 hours, or an ignored setting; <c>null</c> for none.</summary>
+    public string? Warning { get; init; }
+
     /// <summary>How many users the fleet has, those whose time is over among them.</summary>
     public int Users { get; init; }
 

@@ -14,6 +14,12 @@ internal static class VpnReview
         var use => $"runs version {use.Version} of the VPN config instead of version {fleet.Vpn.Version}",
     };
 
+    /// <summary>What the operator should know although the engine runs; empty for nothing.</summary>
+    public static string Warning(VpnReport service, long nowUnixMs) =>
+        service is { State: VpnServiceState.Running, LastCrash: var (at, reason) } && nowUnixMs - at < TimeSpan.MillisecondsPerDay
+            ? $"The VPN engine last ended unexpectedly at {Words.Moment(at)}. {Words.Sentence(reason)} {service.IgnoredSetting}".TrimEnd()
+            : service.IgnoredSetting;
+
     /// <summary>What serves on the asked node, and by what.</summary>
     public static string Describe(VpnReport service)
     {

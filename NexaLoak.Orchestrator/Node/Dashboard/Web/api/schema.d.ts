@@ -341,7 +341,7 @@ export type LiveVotesStatus = { leader: string | null; term: number; voters: Rea
     needed: number };
 export type LiveVpnDocumentStatus = { version: number; author: string | null; node: string | null; setAt: string };
 export type LiveVpnStatus = { state: string; text: string; engine: string | null; documentVersion: number; error: string | null;
-    document: LiveVpnDocumentStatus | null; users: number; traffic: LiveTrafficStatus | null };
+    document: LiveVpnDocumentStatus | null; warning: string | null; users: number; traffic: LiveTrafficStatus | null };
 export type LocalNodeState = { name: string; version: string; role: "leader" | "voter" | "exit"; ready: boolean; uptimeSeconds: number;
     term: number; appliedIndex: number; error: string | null };
 export type Login = { token: string | null };

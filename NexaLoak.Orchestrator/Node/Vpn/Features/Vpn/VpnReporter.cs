@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -16,6 +17,7 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
     private string _documentError = "";
     private ulong _version;
     private bool? _acceptsUsers;
+    private (long UnixMs, string Reason)? _lastCrash;
 
     /// <inheritdoc/>
     public VpnReport Report
@@ -27,6 +29,8 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
                 return new VpnReport(_state, _engine, _version, _processError, _documentError)
                 {
                     AcceptsUsers = _acceptsUsers,
+                    LastCrash = _lastCrash,
+                    IgnoredSetting = settings.Run is VpnRun.Child ? EngineMemory.Warning : "",
                 };
             }
         }
@@ -68,6 +72,15 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
         lock (_gate)
         {
             (_state, _processError) = (VpnServiceState.Stopped, FleetRules.ToText(why));
+        }
+    }
+
+    /// <summary>A running engine has ended unexpectedly.</summary>
+    public void OnCrashed(DateTimeOffset at, string reason)
+    {
+        lock (_gate)
+        {
+            _lastCrash = (at.ToUnixTimeMilliseconds(), FleetRules.ToText(reason));
         }
     }
 

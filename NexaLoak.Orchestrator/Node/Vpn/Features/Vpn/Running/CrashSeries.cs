@@ -2,8 +2,8 @@ using NexaLoak.Orchestrator.Api;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
-/// <summary>Keeps an engine that crashes repeatedly in the status, also while it runs. Thread-safe.</summary>
-internal sealed class CrashSeries(ControllerHealth health, TimeProvider time) : IDisposable
+/// <summary>Keeps an engine's crashes in the status, also while it runs again. Thread-safe.</summary>
+internal sealed class CrashSeries(ControllerHealth health, VpnReporter reporter, TimeProvider time) : IDisposable
 {
     private const int MinCrashes = 3;
 
@@ -23,6 +23,7 @@ internal sealed class CrashSeries(ControllerHealth health, TimeProvider time) : 
             return;
         }
 
+        reporter.OnCrashed(time.GetUtcNow(), reason);
         lock (_lock)
         {
             _expiry?.Dispose();

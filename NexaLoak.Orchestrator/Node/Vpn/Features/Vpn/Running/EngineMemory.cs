@@ -16,28 +16,31 @@ internal static class EngineMemory
     private const long ReserveBytes = 200 << 20;
     private const double MinShare = 0.55;
 
+    private static readonly string Typed = Environment.GetEnvironmentVariable(Variable)?.Trim() ?? "";
+
+    /// <summary>Why the operator's limit is ignored; empty if it is not. A typo must not keep the engine from starting.</summary>
+    public static string Warning { get; } =
+        Typed.Length == 0 || Parse(Typed) is not null
+            ? ""
+            : $"{Variable}={Typed} is ignored, because it is not an amount of at least {ByteSize.Describe(MinBytes)}. "
+                + "Write a value such as 200MB, and restart node and engine.";
+
     /// <summary>Adds the operator's limit, or else the default, to an engine's variables.</summary>
-    /// <exception cref="OperatorException">The operator's limit is invalid.</exception>
     public static Dictionary<string, string> Limit(Dictionary<string, string> variables) =>
         new(variables)
         {
             // The threshold is 90 % of the machine's memory, or of a container's limit.
-            [Variable] = Environment.GetEnvironmentVariable(Variable)?.Trim() is { Length: > 0 } typed
-                ? Parse(typed)
-                : LimitFor(GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes),
+            [Variable] = Parse(Typed) ?? LimitFor(GC.GetGCMemoryInfo().HighMemoryLoadThresholdBytes),
         };
 
     /// <summary>Converts an amount to Go's syntax. A Go program does not start with any other, such as "200MB".</summary>
-    /// <exception cref="OperatorException">It is no amount, or so small that the engine would do nothing but collect.</exception>
-    public static string Parse(string typed) =>
+    /// <returns><c>null</c> if it is no amount, or so small that the engine would do nothing but collect.</returns>
+    public static string? Parse(string typed) =>
         (typed.Equals("off", StringComparison.OrdinalIgnoreCase) ? 0 : ByteSize.Read(typed) ?? ByteSize.Read($"{typed}B")) switch
         {
             0 => "off",
             >= MinBytes and var bytes => $"{bytes >> 20}MiB",
-            _ => throw new OperatorException(
-                $"{Variable}={typed} is not an amount of at least {ByteSize.Describe(MinBytes)}. "
-                    + "Remove it from the node's environment or write a value such as 200MB, and restart the node."
-            ),
+            _ => null,
         };
 
     public static string LimitFor(long usableBytes) => $"{Math.Max(usableBytes - ReserveBytes, (long)(usableBytes * MinShare)) >> 20}MiB";

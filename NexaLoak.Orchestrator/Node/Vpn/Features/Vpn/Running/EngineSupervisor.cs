@@ -41,7 +41,7 @@ internal sealed partial class EngineSupervisor(
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
 
-    private CrashSeries Crashes => LazyInitializer.EnsureInitialized(ref field, () => new CrashSeries(Health, Time));
+    private CrashSeries Crashes => LazyInitializer.EnsureInitialized(ref field, () => new CrashSeries(Health, reporter, Time));
 
     /// <inheritdoc/>
     public override void Dispose()
