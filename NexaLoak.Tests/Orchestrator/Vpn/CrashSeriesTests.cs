@@ -11,6 +11,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn;
 public sealed class CrashSeriesTests
 {
     [TestCase(3, 30, true)]
+    [TestCase(3, 6, true)]
     [TestCase(2, 30, false)]
     [TestCase(3, 1, false)]
     [TestCase(3, 601, false)]

@@ -8,7 +8,7 @@ internal sealed class CrashSeries(ControllerHealth health, VpnReporter reporter,
     private const int MinCrashes = 3;
 
     // An engine that ends sooner has failed to start, which the status shows anyway.
-    private static readonly TimeSpan MinRun = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinRun = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan MaxGap = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
