@@ -24,8 +24,19 @@ internal sealed class DataPlaneClient(string path)
     /// <summary>The name under which the node's TLS site runs.</summary>
     public const string Site = "site";
 
-    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+
+    private volatile bool _hasTimedOut;
+
+    /// <summary>What to tell the operator from a request's timeout until the next reply; otherwise empty.</summary>
+    public string Trouble =>
+        _hasTimedOut
+            ? $"{Unit} does not answer, so the node can neither restart the engine nor disconnect users. "
+                + $"Unless the server lacks CPU, run 'systemctl restart {Unit}', which closes all connections."
+            : "";
+
+    /// <summary>How long a request may take.</summary>
+    public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Checks that this process may connect.</summary>
     public void RequireAccess() => Connect().Dispose();
@@ -111,11 +122,18 @@ internal sealed class DataPlaneClient(string path)
         }
     }
 
-    private static DataPlaneReply Parse(byte[] message) =>
-        DataPlaneReply.Parser.ParseFrom(message) is var reply && reply.Error.Length == 0 ? reply : throw new OperatorException(reply.Error);
+    private DataPlaneReply Parse(byte[] message)
+    {
+        _hasTimedOut = false;
+        DataPlaneReply reply = DataPlaneReply.Parser.ParseFrom(message);
+        return reply.Error.Length == 0 ? reply : throw new OperatorException(reply.Error);
+    }
 
-    private static OperatorException NoAnswer(Exception error) =>
-        new($"{Unit} does not answer: {error.Message.TrimEnd('.')}. See 'journalctl -u {Unit}'.", error);
+    private OperatorException NoAnswer(Exception error)
+    {
+        _hasTimedOut = error is OperationCanceledException or { InnerException: SocketException { SocketErrorCode: SocketError.TimedOut } };
+        return new(_hasTimedOut ? Trouble : $"{Unit} does not answer: {error.Message.TrimEnd('.')}. See 'journalctl -u {Unit}'.", error);
+    }
 
     // Callers cannot cancel: they would not know whether the request has taken effect.
     private async Task<DataPlaneReply> SendAsync(DataPlaneRequest request)

@@ -4,11 +4,12 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
 /// <summary>Keeps the newest <see cref="VpnReport"/>. Thread-safe.</summary>
-internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
+internal sealed class VpnReporter(VpnSettings settings, DataPlaneLocator? dataPlane = null) : IVpnReporter
 {
     private readonly Lock _gate = new();
     private VpnServiceState _state = settings.Run is VpnRun.Elsewhere ? VpnServiceState.Elsewhere : VpnServiceState.Unconfigured;
@@ -29,6 +30,7 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
                 return new VpnReport(_state, _engine, _version, _processError, _documentError)
                 {
                     AcceptsUsers = _acceptsUsers,
+                    DataPlaneError = dataPlane?.Client?.Trouble ?? "",
                     LastCrash = _lastCrash,
                     IgnoredSetting = settings.Run is VpnRun.Child ? EngineMemory.Warning : "",
                 };
