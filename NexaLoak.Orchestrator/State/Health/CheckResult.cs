@@ -21,6 +21,9 @@ internal sealed record CheckResult(string Inbound, string Target, CheckStage Sta
     /// <summary>The target of the check of a certificate's chain.</summary>
     public const string Trust = "certificate chain";
 
+    /// <summary>The detail for a hung engine that its node will not restart soon.</summary>
+    public const string HungAgain = "the engine's process does not answer, despite a recent restart";
+
     /// <summary>Whether the failure only raises an alert: it concerns a reserve inbound, or an untrusted certificate.</summary>
     public bool IsAdvisory { get; init; }
 

@@ -166,6 +166,9 @@ public sealed class LocalCheckTests
         time.Advance(TimeSpan.FromMinutes(5));
         Assert.That(Add(ProbeResult.Silence, 9), Is.EqualTo(1));
         Assert.That((Add(ProbeResult.Success, 1), detector.IsHung), Is.EqualTo((0, false)));
+        Assert.That((Add(ProbeResult.Silence, 3), detector.IsRestartDeferred), Is.EqualTo((0, true)));
+        time.Advance(TimeSpan.FromMinutes(5));
+        Assert.That((Add(ProbeResult.Silence, 2), detector.IsRestartDeferred), Is.EqualTo((1, false)));
 
         int Add(ProbeResult result, int count) => Enumerable.Range(0, count).Count(_ => detector.Add(result));
     }

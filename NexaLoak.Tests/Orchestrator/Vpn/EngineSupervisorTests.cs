@@ -138,12 +138,14 @@ public sealed class EngineSupervisorTests
         var time = new ManualTimeProvider();
         VpnSettings settings = new(443) { Run = VpnRun.Child };
         await using var host = new FakeHost(folder.Path);
-        host.OnRun = token => Task.Delay(host.Starts.Count <= 3 ? TimeSpan.FromSeconds(15) : Timeout.InfiniteTimeSpan, time, token);
+        host.OnRun = token => Task.Delay(host.Starts.Count <= 2 ? TimeSpan.FromSeconds(15) : Timeout.InfiniteTimeSpan, time, token);
         using var supervisor = new EngineSupervisor(settings, host, new VpnReporter(settings), time, NullLogger<EngineSupervisor>.Instance);
         File.WriteAllText(host.File, "{}");
         await supervisor.StartAsync(CancellationToken.None);
         supervisor.Start();
-        await time.AdvanceUntilAsync(() => supervisor.Runs == 4, "it runs after three crashes");
+        await time.AdvanceUntilAsync(() => supervisor.Runs == 3, "it runs after two crashes");
+        supervisor.RestartHung();
+        await Eventually.Holds(() => supervisor.Runs == 4, "it runs after a hang");
 
         supervisor.Restart();
         await Eventually.Holds(() => supervisor.Runs == 5, "the node has restarted it");

@@ -74,7 +74,12 @@ internal static class AddressFindings
     public static IEnumerable<Verdict> WithHint(FleetData fleet, IEnumerable<Verdict> findings)
     {
         List<Verdict> all = [.. findings];
-        int first = all.FindIndex(finding => finding.Level == VerdictLevel.NeedsYou && Symptoms.Contains(finding.Problem.Code));
+        bool hasHungEngine = fleet.Nodes.Keys.Any(server => CheckFindings.RestartIfHung(fleet, server) is not null);
+        int first = all.FindIndex(finding =>
+            finding.Level == VerdictLevel.NeedsYou
+            && Symptoms.Contains(finding.Problem.Code)
+            && !(hasHungEngine && finding.Problem.Code == "vpn_down")
+        );
 
         // An exit node behind NAT connects again from its new address, and is then tested in vain at the old one.
         if (

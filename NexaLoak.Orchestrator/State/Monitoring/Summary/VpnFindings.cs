@@ -32,8 +32,9 @@ internal static class VpnFindings
         && fleet.FindServer(server.Name) is { IsConnected: true }
         && fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true }
         && ConfigErrorOf(fleet, view, server.Name) is null
+        && (server.Name != view.Name || view.Vpn.DataPlaneError.Length == 0)
         && fleet.ChecksOf(server.Name) is { Fault: null } checks
-        && checks.Results.Any(result => result.Target == CheckResult.Engine);
+        && checks.Results.Any(result => result is { Target: CheckResult.Engine, Detail: not CheckResult.HungAgain });
 
     /// <summary>What there is to say of all documents, and of the asked node's own service.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)

@@ -49,15 +49,17 @@ internal sealed partial class EngineWatchdog(
         bool needsRestart = _detector.Add(isLate ? ProbeResult.Inconclusive : result);
         if (_detector.IsHung || result == ProbeResult.Success)
         {
+            string detail =
+                _detector.IsRestartDeferred && settings.Restart ? CheckResult.HungAgain : "the engine's process does not answer";
             _result = _detector.IsHung
-                ? new CheckResult("", CheckResult.Engine, CheckStage.Engine, "the engine's process does not answer")
+                ? new CheckResult("", CheckResult.Engine, CheckStage.Engine, detail)
                 : new CheckResult("", CheckResult.Engine);
         }
 
         if (needsRestart && settings.Restart)
         {
             LogRestarting();
-            supervisor.Restart();
+            supervisor.RestartHung();
         }
     }
 

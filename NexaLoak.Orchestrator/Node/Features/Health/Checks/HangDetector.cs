@@ -14,6 +14,9 @@ internal sealed class HangDetector(TimeProvider time)
     /// <summary>Whether the engine hung, and has not answered since.</summary>
     public bool IsHung { get; private set; }
 
+    /// <summary>Whether it hangs, and is not restarted because the last restart is too recent.</summary>
+    public bool IsRestartDeferred => _silences >= SilencesUntilHung;
+
     /// <summary>Adds a probe's result. A refused connection is no hang: the engine has ended, and its supervisor knows.</summary>
     /// <returns>Whether to restart the engine now.</returns>
     public bool Add(ProbeResult result)
@@ -30,7 +33,7 @@ internal sealed class HangDetector(TimeProvider time)
             return false;
         }
 
-        _restarted = time.GetTimestamp();
+        (_restarted, _silences) = (time.GetTimestamp(), 0);
         return true;
     }
 }

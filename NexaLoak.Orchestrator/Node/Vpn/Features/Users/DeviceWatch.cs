@@ -87,7 +87,11 @@ internal sealed class DeviceWatch(
         catch (RpcException error)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            if (!Overload.IsReported(state.View.Fleet, state.View.Fleet.NodeByRaftId(raft.Id.Value)?.Name ?? ""))
+
+            // The status already names an engine that is overloaded or down.
+            FleetData fleet = state.View.Fleet;
+            string self = fleet.NodeByRaftId(raft.Id.Value)?.Name ?? "";
+            if (!Overload.IsReported(fleet, self) && fleet.FindServer(self) is not { Condition: NodeCondition.ServiceDown })
             {
                 Health.ReportTransient(error);
             }

@@ -18,11 +18,15 @@ internal sealed class CrashSeries(ControllerHealth health, VpnReporter reporter,
     /// <summary>Records an exit that nobody asked for.</summary>
     public void Add(TimeSpan run, string reason)
     {
-        if (run < MinRun)
+        if (run >= MinRun)
         {
-            return;
+            Add(reason);
         }
+    }
 
+    /// <summary>Records a crash or a hang.</summary>
+    public void Add(string reason)
+    {
         reporter.OnCrashed(time.GetUtcNow(), reason);
         lock (_lock)
         {

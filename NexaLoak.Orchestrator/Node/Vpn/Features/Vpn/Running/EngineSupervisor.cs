@@ -65,7 +65,14 @@ internal sealed partial class EngineSupervisor(
         }
     }
 
-    /// <summary>Has the service ended if it runs, and started: when it no longer answers.</summary>
+    /// <summary>Restarts an engine that does not answer, which counts as a crash.</summary>
+    public void RestartHung()
+    {
+        Crashes.Add("It stopped accepting connections, so the node restarted it. Check its memory and its limit of open files.");
+        Restart();
+    }
+
+    /// <summary>Stops the service if it runs, and starts it.</summary>
     public void Restart() => AskForRun();
 
     /// <summary>The same for a new configuration or engine.</summary>
