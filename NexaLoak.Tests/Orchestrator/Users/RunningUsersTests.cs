@@ -145,16 +145,7 @@ public sealed class RunningUsersTests
         TimeProvider clock = TimeProvider.System;
         VpnSite site = SiteIn(files);
         FleetUsers before = OneUserForThirtyDays();
-        FleetUsers all = before.Set(
-            Enumerable
-                .Range(2, Imported)
-                .Select(number => new FleetUser
-                {
-                    Name = $"u{number}",
-                    Number = (ulong)number,
-                    Id = $"{number}",
-                })
-        );
+        FleetUsers all = before.Set(NumberedUsers(Imported));
         ConcurrentQueue<bool> removals = [];
         await using IAsyncDisposable api = await UsersApiMock.StartAsync(site.UsersSocket, (request, _) =>
         {
@@ -176,6 +167,51 @@ public sealed class RunningUsersTests
         Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Has.Count.EqualTo(served));
         Assert.That(running.Applied!.Users.ContainsKey("anna"), Is.EqualTo(isUndone));
     }
+
+    [Test]
+    public async Task A_long_removal_closes_connections_as_it_advances()
+    {
+        const int Count = 5 * UserUpdate.BatchSize;
+        using var files = new FleetFiles();
+        TimeProvider clock = TimeProvider.System;
+        VpnSite site = SiteIn(files);
+        FleetUsers all = FleetUsers.None.Set(NumberedUsers(Count));
+        var connections = new ListedConnections();
+        connections.Open.AddRange(all.Served(0).Keys.Select(label => new UserConnection(label, new IPEndPoint(IPAddress.Loopback, 1))));
+        var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
+        sessions.Follow(connections);
+        (int calls, int openAtLastCall) = (0, Count);
+        await using IAsyncDisposable api = await UsersApiMock.StartAsync(site.UsersSocket, (_, _) =>
+        {
+            if (Interlocked.Increment(ref calls) == Count)
+            {
+                sessions.EndRevoked();
+                openAtLastCall = connections.Open.Count;
+            }
+
+            return Task.CompletedTask;
+        });
+        await using var host = new FakeHost(files.Root);
+        await ConfigureAsync(host, all);
+        using EngineSupervisor engine = Supervise(host, clock);
+        var load = new EngineLoad(sessions, clock, NullLogger<EngineLoad>.Instance);
+        var running = new RunningUsers(Settings, site, host, engine, sessions, load, clock, NullLogger<RunningUsers>.Instance);
+
+        await running.FollowAsync(FleetUsers.None, default);
+
+        Assert.That(openAtLastCall, Is.AtMost(2 * UserUpdate.BatchSize));
+        Assert.That(connections.Open, Is.Empty);
+    }
+
+    private static IEnumerable<FleetUser> NumberedUsers(int count) =>
+        Enumerable
+            .Range(2, count)
+            .Select(number => new FleetUser
+            {
+                Name = $"u{number}",
+                Number = (ulong)number,
+                Id = $"{number}",
+            });
 
     private static FleetUsers OneUserForThirtyDays()
     {

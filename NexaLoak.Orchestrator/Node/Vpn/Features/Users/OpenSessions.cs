@@ -64,12 +64,17 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     /// <param name="labels">What the engine knew them by.</param>
     public void Revoke(IEnumerable<string> labels)
     {
+        MarkRevoked(labels);
+        EndRevoked();
+    }
+
+    /// <summary>The same, but leaves the work to the next call of <see cref="EndRevoked"/>.</summary>
+    public void MarkRevoked(IEnumerable<string> labels)
+    {
         foreach (string label in labels)
         {
             _revoked[label] = true;
         }
-
-        EndRevoked();
     }
 
     /// <summary>Call this before the engine accepts a user.</summary>

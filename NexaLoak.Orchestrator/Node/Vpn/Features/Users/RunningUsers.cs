@@ -205,6 +205,12 @@ internal sealed partial class RunningUsers(
                 }
             });
 
+            // Removing thousands of users from all inbounds takes minutes on a slow server, and their connections must not wait for that.
+            if (first.Seat is null && update.HasSeveralBatches)
+            {
+                sessions.MarkRevoked(batch.Select(change => change.Label));
+            }
+
             // A short rest is finished first, so that a stream of changes cannot keep the file from being saved.
             if (update.HasSeveralBatches && latest is not null)
             {

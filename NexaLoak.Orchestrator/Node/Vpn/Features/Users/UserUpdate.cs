@@ -49,8 +49,11 @@ internal sealed class UserUpdate(JsonObject root)
             IEnumerable<UserChange> rest = _pending.Where(change => !labels.Contains(change.Label));
             Changes = [.. Changes.Where(change => !labels.Contains(change.Label)), .. added];
 
-            // Users who change seats must leave the old one first, so nothing overtakes a removal.
-            _pending = new(RemovalsFirst(added.Length <= BatchSize ? added.Concat(rest) : ByInbound(rest.Concat(added))));
+            _pending = new(
+                added.Length > BatchSize ? RemovalsFirst(ByInbound(rest.Concat(added)))
+                : MayOvertake(added, rest) ? RemovalsFirst(added).Concat(rest)
+                : RemovalsFirst(added.Concat(rest))
+            );
         }
 
         return added;
@@ -75,6 +78,21 @@ internal sealed class UserUpdate(JsonObject root)
 
     private static IEnumerable<UserChange> RemovalsFirst(IEnumerable<UserChange> changes) =>
         changes.GroupBy(IsRemoval).OrderByDescending(kind => kind.Key).SelectMany(kind => kind);
+
+    // Removing a label also removes its credential from the engine. So an addition must follow the removals of the same user, and those
+    // of a credential that has been given up, which the addition may reuse.
+    private bool MayOvertake(UserChange[] added, IEnumerable<UserChange> rest)
+    {
+        HashSet<ulong> numbers = [.. added.Select(change => FleetUsers.NumberIn(change.Label))];
+        return rest.Where(IsRemoval)
+            .Select(change => change.Label)
+            .Distinct()
+            .All(label =>
+                Users.ByNumber.GetValueOrDefault(FleetUsers.NumberIn(label)) is { } user
+                && !numbers.Contains(user.Number)
+                && UserLabel.MarksIn(label, new ServedUser(user.Id, user)) is not null
+            );
+    }
 
     // Every user gets the first inbound before any gets a reserve.
     private IEnumerable<UserChange> ByInbound(IEnumerable<UserChange> changes)
