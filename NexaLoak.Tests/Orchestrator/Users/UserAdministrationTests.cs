@@ -33,6 +33,23 @@ public sealed class UserAdministrationTests
     }
 
     [Test]
+    public async Task A_past_expiry_for_all_active_users_needs_force()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 1);
+        foreach (string name in (string[])["a", "b", "c", "d"])
+        {
+            await fleet.Connect().V2Async("POST", "users", $$"""{ "name": "{{name}}" }""");
+        }
+
+        Assert.That((await ExpireAsync(""" "names": ["a", "b"] """)).Status, Is.EqualTo(200));
+        Assert.That((await ExpireAsync(""" "names": ["c", "d"] """)).Body, Does.Contain("every active user would be locked out"));
+        Assert.That((int?)(await ExpireAsync(""" "names": ["c", "d"], "force": true """)).Json["changed"], Is.EqualTo(2));
+
+        Task<ApiReply> ExpireAsync(string fields) =>
+            fleet.Connect().V2Async("POST", "user-changes", $$"""{ "action": "edit", "expiresText": "2020-12-31", {{fields}} }""");
+    }
+
+    [Test]
     public async Task Concurrent_extensions_add_up_and_retries_count_once()
     {
         await SendAsync("POST", "users", """{ "name": "anna", "expiresAt": "2099-01-01T00:00:00Z" }""");

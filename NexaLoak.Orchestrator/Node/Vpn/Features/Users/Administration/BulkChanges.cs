@@ -31,6 +31,11 @@ internal static class BulkChanges
         AccessImpact? impact = change.Patch is { HasGroups: true }
             ? context.Get<ImpactCheck>().Require(fleet, changed.Select(user => UserChanges.Apply(user, change, now)), request.Force)
             : null;
+        if (request.Action == "edit" && LockoutBy(change, changed, fleet, now) is { } lockout)
+        {
+            impact = request.Force is true || context.IsDryRun ? lockout : throw new OperatorException(ImpactText.Refusal(lockout));
+        }
+
         if (!context.IsDryRun)
         {
             await context.SendAsync(new Command { ChangeUsers = change });
@@ -49,6 +54,15 @@ internal static class BulkChanges
         string[] names = [.. changed.Take(MaxNamesShown).Select(user => user.Name)];
         string? selection = context.IsDryRun ? SelectionToken.Write(UserSelections.Of(changed)) : null;
         return new BulkUsersResponse(request.Action, matched.Length, changed.Length, names, selection);
+    }
+
+    // A mistyped year would also overwrite each user's own date, which cannot be undone.
+    private static AccessImpact? LockoutBy(ChangeUsers change, FleetUser[] changed, FleetData fleet, long nowUnixMs)
+    {
+        int lost = changed.Count(user => user.IsServed(nowUnixMs) && !UserChanges.Apply(user, change, nowUnixMs).IsServed(nowUnixMs));
+        return lost > 1 && lost == fleet.Users.Users.Values.Count(user => user.IsServed(nowUnixMs))
+            ? new AccessImpact(lost, lost, 0, 0, 0, 0, LocksOutEveryone: true, ["The new expiry is in the past."])
+            : null;
     }
 
     private static ChangeUsers ToChange(BulkUsersRequest request, long nowUnixMs)
