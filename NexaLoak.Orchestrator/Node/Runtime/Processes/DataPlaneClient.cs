@@ -32,7 +32,7 @@ internal sealed class DataPlaneClient(string path)
     public string Trouble =>
         _hasTimedOut
             ? $"{Unit} does not answer, so the node can neither restart the engine nor disconnect users. "
-                + $"Unless the server lacks CPU, run 'systemctl restart {Unit}', which closes all connections."
+                + $"If that lasts for another minute, run 'systemctl restart {Unit}', which closes all connections."
             : "";
 
     /// <summary>How long a request may take.</summary>
