@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
@@ -31,6 +32,21 @@ public sealed class CrashSeriesTests
 
         time.Advance(TimeSpan.FromMinutes(2));
         Assert.That(health.DegradedSince, Is.Null);
+    }
+
+    [Test]
+    public void Repeated_crashes_need_the_operator_at_once()
+    {
+        NodeView view = RolloutLog.LeaderView;
+        view = view with
+        {
+            Degraded = view.Degraded.Add(nameof(EngineSupervisor), view.NowUnixMs),
+            Vpn = view.Vpn with { LastCrash = (view.NowUnixMs, "It was killed.") },
+        };
+
+        Verdict verdict = ControllerFindings.Of(RolloutLog.Create(1).State.View.Fleet, view).Single();
+
+        Assert.That((verdict.Level, verdict.You), Is.EqualTo((VerdictLevel.NeedsYou, "Fix the cause: It was killed.")));
     }
 
     [Test]

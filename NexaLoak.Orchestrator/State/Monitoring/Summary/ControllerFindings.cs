@@ -6,6 +6,8 @@ internal static class ControllerFindings
     // A retry fixes most failures. After this long it is unlikely to.
     private const long PersistentAfterMs = 60_000;
 
+    private const string EngineSupervisor = "EngineSupervisor";
+
     /// <summary>The degraded controllers, the asked node's first.</summary>
     public static IEnumerable<(string Server, string Controller, long SinceUnixMs)> Degraded(FleetData fleet, NodeView view) =>
         [
@@ -16,10 +18,29 @@ internal static class ControllerFindings
             select (server.Key, controller.Key, controller.Value),
         ];
 
-    /// <summary>One finding for each server that has any.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
+    /// <summary>One finding for each server that has any, and one for each engine that keeps failing.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) => FailingEngines(fleet, view).Concat(Retries(fleet, view));
+
+    private static bool IsLive(FleetData fleet, NodeView view, string server) =>
+        server == view.Name || fleet.FindServer(server) is not { CrashedSince: not null };
+
+    // Its supervisor has already retried.
+    private static IEnumerable<Verdict> FailingEngines(FleetData fleet, NodeView view) =>
         from controller in Degraded(fleet, view)
-        where controller.Server == view.Name || fleet.FindServer(controller.Server) is not { CrashedSince: not null }
+        where controller.Controller == EngineSupervisor && IsLive(fleet, view, controller.Server)
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("engine_keeps_failing", $"The VPN engine of {controller.Server:server} keeps failing"),
+            controller.SinceUnixMs,
+            Message.Of("failure_disconnects", $"Each failure disconnects its users."),
+            controller.Server == view.Name && view.Vpn.LastCrash is { } crash
+                ? Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(crash.Reason):error}")
+                : Wait.SeeLog(controller.Server)
+        );
+
+    private static IEnumerable<Verdict> Retries(FleetData fleet, NodeView view) =>
+        from controller in Degraded(fleet, view)
+        where controller.Controller != EngineSupervisor && IsLive(fleet, view, controller.Server)
         group controller by controller.Server into server
         let problem = Message.Of("server_degraded", $"{server.Key:server} is degraded")
         select new Wait(
