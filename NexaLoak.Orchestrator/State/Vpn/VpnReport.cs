@@ -20,12 +20,12 @@ internal sealed record VpnReport(VpnServiceState State, string Engine, ulong Doc
     /// <summary>Why a setting of the engine is ignored; empty for none.</summary>
     public string IgnoredSetting { get; init; } = "";
 
-    /// <summary>Why the node cannot control the engine; empty if it can.</summary>
-    public string DataPlaneError { get; init; } = "";
+    /// <summary>A fault around the engine that restarting it would not fix; empty for none.</summary>
+    public string HostError { get; init; } = "";
 
     /// <summary>The errors, without repeating a shared cause; empty when all is well.</summary>
     public string Error =>
-        DataPlaneError.Length > 0 ? DataPlaneError
+        HostError.Length > 0 ? HostError
         : DocumentError.Contains(ProcessError.TrimEnd('.'), StringComparison.Ordinal) ? DocumentError
         : $"{DocumentError} {ProcessError}".Trim();
 }

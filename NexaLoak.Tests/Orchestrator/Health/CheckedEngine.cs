@@ -160,6 +160,8 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
             _site,
             supervisor,
             new(new(TimeProvider.System, NullLogger<OpenSessions>.Instance), TimeProvider.System, NullLogger<EngineLoad>.Instance),
+            new OpenSessions(TimeProvider.System, NullLogger<OpenSessions>.Instance),
+            new VpnReporter(Settings),
             options,
             TimeProvider.System,
             NullLogger<EngineWatchdog>.Instance

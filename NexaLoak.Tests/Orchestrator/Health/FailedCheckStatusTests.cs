@@ -83,12 +83,12 @@ internal sealed class FailedCheckStatusTests
     [TestCase("it does not answer", "", "give it a minute")]
     [TestCase(CheckResult.HungAgain, "", "'nexaloak vpn restart n1'")]
     [TestCase("it does not answer", "Restart the data plane.", "Restart the data plane.")]
-    public void The_operator_waits_only_for_a_restart_that_will_come(string detail, string dataPlaneError, string expected)
+    public void The_operator_waits_only_for_a_restart_that_will_come(string detail, string hostError, string expected)
     {
         FakeLog log = LogReporting(1, new CheckResult("", CheckResult.Engine, CheckStage.Engine, detail));
         log.Send(FleetBuilder.See(1, ServiceState.Down));
         log.Send(FleetBuilder.JudgeService(1, isDown: true));
-        NodeView view = View with { NowUnixMs = FleetBuilder.Time, Vpn = View.Vpn with { DataPlaneError = dataPlaneError } };
+        NodeView view = View with { NowUnixMs = FleetBuilder.Time, Vpn = View.Vpn with { HostError = hostError } };
 
         Assert.That(FleetSummary.Of(log.State.View.Fleet, view).Verdict.You, Does.Contain(expected));
     }

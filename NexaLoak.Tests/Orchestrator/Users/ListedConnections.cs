@@ -10,6 +10,10 @@ internal sealed class ListedConnections : IEngineConnections
 {
     public List<UserConnection> Open { get; } = [];
 
+    public int Pid => 0;
+
+    public IReadOnlyList<DeviceUse> Devices { get; init; } = [];
+
     public Exception? Error { get; set; }
 
     public CpuTime Cpu { get; set; }
@@ -35,7 +39,7 @@ internal sealed class ListedConnections : IEngineConnections
 
     public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses) => throw new NotSupportedException();
 
-    public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant) => throw new NotSupportedException();
+    public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant) => [.. Devices.Where(device => isMeant(device.User))];
 
     public void Refuse(IReadOnlySet<(ulong User, uint Device)> devices) => throw new NotSupportedException();
 }

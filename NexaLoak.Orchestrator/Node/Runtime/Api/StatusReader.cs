@@ -253,7 +253,7 @@ internal sealed class StatusReader(
         bool onlyWaits = health.State == RaftHealthState.Degraded && (status.Leader.IsNone || !status.IsReady)
             && status is { IsStorageStalled: false, IsStateMachineStalled: false, IsStateDisputed: false, IdentityConflict: null }
             && status.SnapshotFailures == 0 && status.AppliedIndex >= status.CommitIndex;
-        return Joined(onlyWaits ? null : health.Reason, disk.Trouble, DnsTrouble(), vpn.Report.DataPlaneError);
+        return Joined(onlyWaits ? null : health.Reason, disk.Trouble, DnsTrouble(), vpn.Report.HostError);
     }
 
     // When the leader fails too, the domain's own status reports it.

@@ -110,7 +110,7 @@ internal static class ServerFindings
             ? Message.Of("check_entry",
                 $"Run 'nexaloak doctor' on the entry server {server.Name:server}, and allow connections to it from abroad.")
             : VpnFindings.ConfigErrorOf(fleet, view, server.Name) is { } error ? new Message(error)
-            : server.Name == view.Name && view.Vpn.DataPlaneError is { Length: > 0 } hung ? new Message(hung)
+            : server.Name == view.Name && view.Vpn.HostError is { Length: > 0 } fault ? new Message(fault)
             : CheckFindings.RestartIfHung(fleet, server.Name);
         List<ServerSummary> configured = [.. servers.Where(server => ErrorOf(server) is null)];
         IEnumerable<Message> errors = servers.Select(ErrorOf).OfType<Message>();

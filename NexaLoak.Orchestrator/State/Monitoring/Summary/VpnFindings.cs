@@ -32,7 +32,7 @@ internal static class VpnFindings
         && fleet.FindServer(server.Name) is { IsConnected: true }
         && fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true }
         && ConfigErrorOf(fleet, view, server.Name) is null
-        && (server.Name != view.Name || view.Vpn.DataPlaneError.Length == 0)
+        && (server.Name != view.Name || view.Vpn.HostError.Length == 0)
         && fleet.ChecksOf(server.Name) is { Fault: null } checks
         && checks.Results.Any(result => result is { Target: CheckResult.Engine, Detail: not CheckResult.HungAgain });
 

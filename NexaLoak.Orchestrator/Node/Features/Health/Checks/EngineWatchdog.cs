@@ -17,6 +17,8 @@ internal sealed partial class EngineWatchdog(
     VpnSite site,
     EngineSupervisor supervisor,
     EngineLoad load,
+    OpenSessions sessions,
+    VpnReporter reporter,
     CheckOptions options,
     TimeProvider time,
     ILogger<EngineWatchdog> logger
@@ -37,6 +39,7 @@ internal sealed partial class EngineWatchdog(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
+        reporter.FileLimitError = sessions.Engine is { } engine ? OpenFilesCheck.Run(engine.Pid) : "";
         Task<ProbeResult> probe = ServiceProbe.AskAsync(
             Socket,
             new HealthOptions { AnswerTimeout = options.RequestTimeout },

@@ -57,6 +57,9 @@ internal sealed class ChildConnections : IEngineConnections
         }
     }
 
+    /// <inheritdoc/>
+    public int Pid => _engine.Pid;
+
     private TimeSpan Now => _time.GetElapsedTime(_start);
 
     /// <summary>The ports of an engine's config. A config that is no JSON object has none, and the engine reports that itself.</summary>

@@ -11,6 +11,9 @@ namespace NexaLoak.Orchestrator.Features.Users;
 internal sealed class DataPlaneConnections(DataPlaneClient dataPlane, int pid) : IEngineConnections
 {
     /// <inheritdoc/>
+    public int Pid => pid;
+
+    /// <inheritdoc/>
     public CpuTime ReadCpuTime() => CpuTime.Of(pid);
 
     /// <inheritdoc/>

@@ -7,6 +7,9 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <summary>The connections of the fleet's users to a running engine.</summary>
 internal interface IEngineConnections
 {
+    /// <summary>The ID of the engine's process.</summary>
+    int Pid { get; }
+
     /// <summary>The CPU time of the engine's process.</summary>
     CpuTime ReadCpuTime();
 

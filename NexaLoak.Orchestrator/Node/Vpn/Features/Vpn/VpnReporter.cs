@@ -30,7 +30,7 @@ internal sealed class VpnReporter(VpnSettings settings, DataPlaneLocator? dataPl
                 return new VpnReport(_state, _engine, _version, _processError, _documentError)
                 {
                     AcceptsUsers = _acceptsUsers,
-                    DataPlaneError = dataPlane?.Client?.Trouble ?? "",
+                    HostError = dataPlane?.Client?.Trouble is { Length: > 0 } trouble ? trouble : FileLimitError,
                     LastCrash = _lastCrash,
                     IgnoredSetting = settings.Run is VpnRun.Child ? EngineMemory.Warning : "",
                 };
@@ -58,6 +58,13 @@ internal sealed class VpnReporter(VpnSettings settings, DataPlaneLocator? dataPl
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     }
+
+    /// <summary>That the engine is running out of file descriptors; empty if it is not.</summary>
+    public string FileLimitError
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = "";
 
     /// <summary>The process runs.</summary>
     public void OnRunning()
