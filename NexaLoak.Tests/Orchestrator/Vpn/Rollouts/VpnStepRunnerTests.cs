@@ -272,6 +272,19 @@ public sealed class VpnStepRunnerTests : IDisposable
         Assert.That(HasAskedForDrain(overloaded), "it has users, although no connection lasts");
     }
 
+    [TestCase(500, true)]
+    [TestCase(10_000, false)]
+    public async Task A_server_whose_users_make_only_short_requests_is_drained(int idleMs, bool isDrained)
+    {
+        await ServeAsync(2);
+        _servers[0].Sessions.Follow(new Users.ListedConnections { Devices = [new DeviceUse { User = 1, IdleMs = idleMs }] });
+
+        _log.Require(new Command { SteerService = new SteerService { Name = "n1" } });
+        await UntilAsync(() => Starts == "21", "n1 has restarted");
+
+        Assert.That(HasAskedForDrain(1), Is.EqualTo(isDrained));
+    }
+
     [Test]
     public async Task A_connection_of_the_health_check_causes_no_drain()
     {

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -7,10 +8,11 @@ using NexaLoak.Orchestrator.Features.Vpn.Running;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
-/// <summary>Finds the established TCP connections to the engine's inbounds in the kernel's tables.</summary>
+/// <summary>Finds the users' connections to the engine's inbounds, in the kernel's tables and in the access log.</summary>
 internal sealed partial class InboundConnections(
     VpnSettings settings,
     IServiceHost host,
+    OpenSessions sessions,
     TimeProvider time,
     ILogger<InboundConnections> logger
 )
@@ -21,7 +23,7 @@ internal sealed partial class InboundConnections(
     private static readonly TimeSpan MinAge = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Whether a connection stays open for a few seconds. Returns at once if there is none.</summary>
+    /// <summary>Whether a connection stays open for a few seconds, or users keep making short ones. A yes takes a while.</summary>
     public async Task<bool> AnyAsync(CancellationToken cancellationToken)
     {
         Func<int, bool> isInbound = ReadPorts();
@@ -31,7 +33,22 @@ internal sealed partial class InboundConnections(
             await Task.Delay(Interval, time, cancellationToken);
         }
 
-        return open.Count > 0;
+        return open.Count > 0 || await HasRecentRequestAsync(cancellationToken);
+    }
+
+    private async Task<bool> HasRecentRequestAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            bool hasRequest = sessions.Devices().Any(device => device.IdleMs < MinAge.TotalMilliseconds);
+            await Task.Delay(hasRequest ? MinAge : TimeSpan.Zero, time, cancellationToken);
+            return hasRequest;
+        }
+        catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or OperatorException)
+        {
+            LogNoRequests(error.Message);
+            return false;
+        }
     }
 
     // Each row has a number, the local and the remote endpoint as hexadecimal "address:port", and the state.
@@ -60,4 +77,7 @@ internal sealed partial class InboundConnections(
 
     [LoggerMessage(LogLevel.Warning, "The drain waits only for connections to vpn.port, because {File} cannot be read: {Reason}")]
     private partial void LogUnreadable(string file, string reason);
+
+    [LoggerMessage(LogLevel.Warning, "The drain waits only for lasting connections, because recent requests cannot be listed: {Reason}")]
+    private partial void LogNoRequests(string reason);
 }
