@@ -82,9 +82,14 @@ public sealed class TrafficFleetTests
             await fault();
         }
 
-        await Eventually.Holds(
-            () => fleet.Nodes.All(node => node.Output.Any(line =>
-                line.Contains("Applied version 2 of the VPN config", StringComparison.Ordinal))), "all engines have started anew");
+        // These users ignore DNS, so each server waits out its drain.
+        foreach (int count in VpnFleet.Numbers)
+        {
+            await Eventually.Holds(
+                () => count <= fleet.Nodes.Count(node => node.Output.Any(line =>
+                    line.Contains("Applied version 2 of the VPN config", StringComparison.Ordinal))), $"{count} engines have restarted");
+        }
+
         await GetThroughAsync(load);
     }
 
