@@ -27,6 +27,8 @@ internal sealed class CutOffVoterTests
 
         await page.ShowsAsync("If the other voters have a majority, they still manage the fleet");
         await page.WaitAsync($"{EndedStreams}.some(stream => stream.connectEnd > stream.connectStart)");
+        // The tabs share a connection, so the first one's requests must not close it while the second one loads.
+        await browser.EvaluateAsync("setInterval(() => fetch('readyz'), 100)");
         await page.OpenAsync(site.Url);
         await page.ShowsAsync("n1 accepts no changes.");
     }

@@ -24,6 +24,7 @@ internal sealed class AdminProxy : IDisposable
     // Long enough for an upload from a phone, or the test of a cloud account.
     private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(20);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan PageLoadTime = TimeSpan.FromSeconds(10);
     private static readonly HttpRequestOptionsKey<string> SocketPath = new("socket");
 
     private readonly AdminSite _admin;
@@ -40,6 +41,8 @@ internal sealed class AdminProxy : IDisposable
             },
         }
     );
+
+    private long _lastFileTimestamp;
 
     public AdminProxy(AdminSite admin, SiteSettings site)
     {
@@ -108,8 +111,12 @@ internal sealed class AdminProxy : IDisposable
         using HttpResponseMessage response = await SendAsync(context, settings, target, new Queue<string?>(voters.Distinct()));
 
         // The majority removes a cut-off voter from DNS, but a browser looks the name up only for a new connection.
-        // The page's files, which have an ETag, are the same everywhere and keep theirs.
-        if (needsPeer && ready is null && response.Headers.ETag is null)
+        // A close can also fail another tab's requests, so it waits while the page's files, which have an ETag, are being loaded.
+        if (response.Headers.ETag is not null)
+        {
+            Volatile.Write(ref _lastFileTimestamp, TimeProvider.System.GetTimestamp());
+        }
+        else if (needsPeer && ready is null && TimeProvider.System.GetElapsedTime(Volatile.Read(ref _lastFileTimestamp)) > PageLoadTime)
         {
             context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }
