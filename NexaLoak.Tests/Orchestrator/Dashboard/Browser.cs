@@ -15,6 +15,7 @@ internal sealed class Browser : IAsyncDisposable
     private readonly string _profile;
     private readonly ClientWebSocket _socket = new();
     private readonly List<string> _requests = [];
+    private readonly HashSet<string?> _networkErrors = [];
     private readonly HashSet<string?> _closedTabs = [];
     private string? _session;
     private string? _tab;
@@ -87,7 +88,10 @@ internal sealed class Browser : IAsyncDisposable
 
     /// <summary>Waits until the page shows a text.</summary>
     public Task ShowsAsync(string text) =>
-        Eventually.ReadsAsync(TextAsync, shown => shown.Contains(text, StringComparison.Ordinal), $"the page shows '{text}'");
+        Eventually.ReadsAsync(
+            async () => new { Text = await TextAsync(), NetworkErrors = string.Join(", ", _networkErrors) },
+            page => page.Text.Contains(text, StringComparison.Ordinal),
+            $"the page shows '{text}'");
 
     /// <summary>Takes a picture of the window, or of the whole page.</summary>
     public async Task<byte[]> PhotographAsync(bool isWhole = false)
@@ -193,9 +197,14 @@ internal sealed class Browser : IAsyncDisposable
                 return message.GetProperty("result");
             }
 
-            if (message.TryGetProperty("method", out JsonElement happened) && happened.GetString() == "Network.requestWillBeSent")
+            switch (message.TryGetProperty("method", out JsonElement happened) ? happened.GetString() : null)
             {
-                _requests.Add(message.GetProperty("params").GetProperty("request").GetProperty("url").GetString()!);
+                case "Network.requestWillBeSent":
+                    _requests.Add(message.GetProperty("params").GetProperty("request").GetProperty("url").GetString()!);
+                    break;
+                case "Network.loadingFailed":
+                    _networkErrors.Add(message.GetProperty("params").GetProperty("errorText").GetString());
+                    break;
             }
         }
     }
