@@ -12,10 +12,28 @@ public sealed class AccessLogPipeTests
     public async Task It_holds_the_lines_of_a_wave()
     {
         using Process engine = Process.Start(new ProcessStartInfo("head", "-c 400000 /dev/zero") { RedirectStandardOutput = true })!;
+        using var log = new LogSink();
 
-        AccessLogPipe.Enlarge(engine.Id);
+        AccessLogPipe.Enlarge(engine.Id, log.CreateLogger(""));
 
         await engine.WaitForExitAsync().WaitAsync(Eventually.Limit);
         Assert.That(await engine.StandardOutput.ReadToEndAsync(), Has.Length.EqualTo(400_000));
+        Assert.That(log.Warnings, Is.Empty);
+    }
+
+    [Test]
+    public async Task A_refusal_is_a_warning()
+    {
+        string[] withoutPipe = ["-c", "exec cat >/dev/null"];
+        using Process engine = Process.Start(
+            new ProcessStartInfo("sh", withoutPipe) { RedirectStandardInput = true, RedirectStandardOutput = true }
+        )!;
+        using StreamWriter input = engine.StandardInput;
+        using var log = new LogSink();
+        await engine.StandardOutput.ReadToEndAsync().WaitAsync(Eventually.Limit);
+
+        AccessLogPipe.Enlarge(engine.Id, log.CreateLogger(""));
+
+        Assert.That(log.Warnings, Has.One.Contains("fs.pipe-max-size"));
     }
 }

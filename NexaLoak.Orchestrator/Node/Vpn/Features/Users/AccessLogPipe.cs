@@ -14,12 +14,15 @@ internal static partial class AccessLogPipe
     private const int SetPipeSize = 1031;
 
     /// <summary>Asks for a larger buffer. The default stays if the system's limits forbid that.</summary>
-    public static void Enlarge(int pid)
+    public static void Enlarge(int pid, ILogger logger)
     {
         try
         {
             using SafeFileHandle pipe = File.OpenHandle($"/proc/{pid}/fd/1", share: FileShare.ReadWrite);
-            _ = Fcntl(pipe, SetPipeSize, Bytes);
+            if (Fcntl(pipe, SetPipeSize, Bytes) < 0)
+            {
+                LogRefused(logger, Marshal.GetLastPInvokeErrorMessage(), Bytes);
+            }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -27,7 +30,14 @@ internal static partial class AccessLogPipe
         }
     }
 
-    [LibraryImport("libc", EntryPoint = "fcntl")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Failed to enlarge the pipe of the VPN engine's access log: {Reason}. After a burst of connections, disabled users may stay "
+            + "connected. Check that fs.pipe-max-size is at least {Bytes}, and that fs.pipe-user-pages-soft is not exceeded."
+    )]
+    private static partial void LogRefused(ILogger logger, string reason, int bytes);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial int Fcntl(SafeFileHandle file, int command, int argument);
 }

@@ -50,7 +50,6 @@ internal sealed class ChildConnections : IEngineConnections
         _owners = new ConnectionOwners(ports);
         _timer = time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         engine.Said += Read;
-        AccessLogPipe.Enlarge(engine.Pid);
         if (ports.HasUdp)
         {
             Schedule(TimeSpan.Zero);

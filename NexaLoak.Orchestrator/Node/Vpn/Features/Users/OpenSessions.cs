@@ -30,7 +30,11 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     public Exception? TakeError() => Interlocked.Exchange(ref _error, null);
 
     /// <summary>The engine was started as a child of this process.</summary>
-    public void Follow(ChildProcess engine, ListenerPorts ports) => Follow(new ChildConnections(engine, ports, time));
+    public void Follow(ChildProcess engine, ListenerPorts ports)
+    {
+        Follow(new ChildConnections(engine, ports, time));
+        AccessLogPipe.Enlarge(engine.Pid, logger);
+    }
 
     /// <summary>The engine has these connections from now on; <c>null</c> when it has stopped.</summary>
     public void Follow(IEngineConnections? connections)

@@ -189,6 +189,11 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
         );
         ChildProcess process = await launcher.StartAsync(request.Program, request.Command, request.Environment);
         _programs[request.Program] = new DataPlaneProgram(process, request.Label, log, ports, time);
+        if (request.EngineConfiguration.Length > 0)
+        {
+            AccessLogPipe.Enlarge(process.Pid, _logger);
+        }
+
         LogStarted(request.Program, process.Pid);
         return new DataPlaneReply { Pid = process.Pid };
     }
