@@ -66,6 +66,7 @@ public sealed class ReleasedExamplesTests
         await RunAsync("announcements add a&b=c+d");
         Assert.That(await RunAsync("announcements list"), Does.Contain("a&b=c+d").And.EqualTo(await RunAsync("announce")));
         Assert.That(await RunAsync("servers list"), Does.Contain("n1"));
+        await Eventually.Holds(() => !fleet.State.Names.Served.IsEmpty, "the voter has announced its name");
         Assert.That(await RunAsync("dns list"), Does.Contain("primary"));
         ProgramResult names = await ProgramRun.RunAsync("__complete", "users", "show", "--config", fleet.Files.Config, "a");
         Assert.That(names.Text.Trim(), Is.EqualTo("anna"));
