@@ -12,6 +12,7 @@ internal static class CommandKinds
     public static ImmutableSortedSet<uint> Known { get; } =
     [
         .. Enum.GetValues<Command.KindOneofCase>().Where(kind => kind > Command.KindOneofCase.AgreeOnKinds).Select(kind => (uint)kind),
+        .. FleetVersion.Markers,
     ];
 
     /// <summary>The kinds of version a0c6518. A fleet that lacks any of them is new, or comes from version 0893640.</summary>

@@ -43,7 +43,8 @@ internal sealed class PresetService(
             .From(Array.Find(recent, HasReality) ?? current)
             .WithTarget(request.Target, fleet.Names.Served.Append(fleet.MainName(self.Domain)))
             .WithOlderClients(request.OlderClients);
-        return PresetTemplates.Reality(current, options with { HasReserves = !CommandKinds.AwaitsFinish(fleet) }, settings.Port);
+        bool hasReserves = !CommandKinds.IsEstablished(fleet) || CommandKinds.IsAgreed(fleet, Protos.Command.KindOneofCase.ReportOverload);
+        return PresetTemplates.Reality(current, options with { HasReserves = hasReserves }, settings.Port);
     }
 
     /// <summary>Sets the preset's template.</summary>
