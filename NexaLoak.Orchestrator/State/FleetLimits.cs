@@ -6,6 +6,9 @@ internal static class FleetLimits
     /// <summary>Registered nodes.</summary>
     public const int Nodes = 1_000;
 
+    /// <summary>UTF-16 code units of a server's title.</summary>
+    public const int ServerTitleLength = 64;
+
     /// <summary>Join tokens that can be used at the same time.</summary>
     public const int JoinOffers = 100;
 

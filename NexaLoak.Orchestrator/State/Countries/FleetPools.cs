@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Countries;
@@ -57,7 +58,9 @@ internal sealed record FleetPools
 
     /// <summary>Whether a server is an exit in a country; all are in the one without a code.</summary>
     public static bool IsIn(FleetData fleet, FleetNode node, string country) =>
-        fleet.Server(node).RunsEngine && (country.Length == 0 || CountryCodes.Of(node.Profile.Country) == country);
+        fleet.Server(node).RunsEngine && (country.Length == 0 || (FleetVersion.IsActive(fleet, 6)
+            ? CountryCodes.IsSameCountry(node.Profile.Country, country)
+            : CountryCodes.Of(node.Profile.Country) == country));
 
     // As far as anybody there has looked. What an operator says himself counts everywhere.
     private static bool IsReached(FleetData fleet, FleetNode node, string country) => fleet.Bans.Between("", country.ToUpperInvariant(), node) switch

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership;
@@ -82,7 +83,7 @@ internal static class JoinCommands
         JoinOffer used = offer with { Key = join.Key, Node = name, UsedFrom = join.Address, UsedUnixMs = origin.TimeUnixMs };
         return Transition.Accepted((fleet with
         {
-            Nodes = fleet.Nodes.Add(name, node),
+            Nodes = fleet.Nodes.Add(name, node.WithLocation(LocationInheritance.For(fleet, node))),
             Membership = fleet.Membership with { HighestId = id, Offers = fleet.Membership.Offers.SetItem(Digits(join.SecretHash), used) },
         }).WithIncident(IncidentKind.Registered, origin.TimeUnixMs, name, node.Address));
     }

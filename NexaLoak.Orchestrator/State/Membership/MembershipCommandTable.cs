@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
+using NexaLoak.Orchestrator.Fleet.Membership.Locations;
 using NexaLoak.Orchestrator.Protos;
 using static NexaLoak.Orchestrator.Fleet.CommandDefinition;
 using Kind = NexaLoak.Orchestrator.Protos.Command.KindOneofCase;
@@ -32,6 +33,7 @@ internal static class MembershipCommandTable
                 JoinCommands.Offer(fleet, command.OfferEntryJoin, origin, isForEntry: true)
             ),
             FromVoter(Kind.SetEntry, (fleet, command, _) => EntryCommands.Set(fleet, command.SetEntry)),
+            FromVoter(Kind.EditServer, (fleet, command, _) => LocationCommands.Edit(fleet, command.EditServer)),
             FromVoter(Kind.JoinFleet, (fleet, command, origin) => JoinCommands.Join(fleet, command.JoinFleet, origin)),
             FromVoter(Kind.ContestOffer, (fleet, command, origin) => JoinCommands.Contest(fleet, command.ContestOffer, origin)),
             FromVoter(Kind.RelayReport, (fleet, command, origin) => MembershipCommands.Relay(fleet, command.RelayReport, origin)),

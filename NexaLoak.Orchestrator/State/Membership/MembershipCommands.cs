@@ -27,7 +27,7 @@ internal static class MembershipCommands
         var profile = ServerProfile.From(description);
         return fleet.Nodes.Values.Any(other => other != node && !profile.Key.IsEmpty && other.Profile.Key == profile.Key)
             ? Transition.Refused(fleet, "Another server has the same key.")
-            : Transition.Accepted(fleet with { Nodes = fleet.Nodes.SetItem(node.Name, node with { Profile = profile }) });
+            : Transition.Accepted(fleet with { Nodes = fleet.Nodes.SetItem(node.Name, node.WithReportedProfile(profile)) });
     }
 
     /// <summary>A voter passes on what a server said that does not vote: about itself, and what it sees.</summary>

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
+using NexaLoak.Orchestrator.Fleet.Membership.Locations;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -54,7 +55,9 @@ internal sealed class MembershipStatePart : IStatePart
             Control = node.Control,
             ControlSinceUnixMs = node.ControlSinceUnixMs,
             ControlTerm = node.ControlTerm,
-            Description = node.Profile.ToRecord(),
+            Description = node.ReportedProfile.ToRecord(),
+            Title = node.Title,
+            Country = node.Assigned.Country,
             RaftAddress = node.RaftAddress,
             DrainedUnixMs = node.DrainedUnixMs,
             RemovalDueUnixMs = node.RemovalDueUnixMs,
@@ -65,7 +68,7 @@ internal sealed class MembershipStatePart : IStatePart
         };
 
     private static FleetNode Node(NodeRecord record) =>
-        new()
+        new FleetNode
         {
             Name = record.Name,
             RaftId = record.RaftId,
@@ -92,5 +95,5 @@ internal sealed class MembershipStatePart : IStatePart
             IsBehindNat = record.IsBehindNat,
             IsEntry = record.IsEntry,
             WasAlwaysEntry = record.WasAlwaysEntry,
-        };
+        }.WithLocation(new AssignedLocation(record.Title, record.Country));
 }

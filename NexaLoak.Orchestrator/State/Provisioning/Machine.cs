@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Locations;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -44,6 +45,9 @@ internal sealed record Machine
 
     /// <summary>Raft ID of that server; 0 for none, and in orders that only name it.</summary>
     public ulong ReplacesId { get; init; }
+
+    /// <summary>The title and country that it keeps from that server, as they were at the time of the order.</summary>
+    public AssignedLocation Inherited { get; init; } = AssignedLocation.None;
 
     /// <summary>Whether that one leaves the fleet once this one serves.</summary>
     public bool Removes { get; init; }
@@ -156,6 +160,8 @@ internal sealed record Machine
         Failure = Failure,
         BannedUnixMs = BannedUnixMs,
         ReplacesId = ReplacesId,
+        InheritedTitle = Inherited.Title,
+        InheritedCountry = Inherited.Country,
         Account = Account,
     };
 
@@ -187,6 +193,7 @@ internal sealed record Machine
         Failure = record.Failure,
         BannedUnixMs = record.BannedUnixMs,
         ReplacesId = record.ReplacesId,
+        Inherited = new AssignedLocation(record.InheritedTitle, record.InheritedCountry),
         Account = record.Account,
     };
 }

@@ -54,6 +54,7 @@ internal static class MachineCommands
             Price = price,
             IsTest = isTest,
             Replaces = order.Replaces,
+            Inherited = LocationInheritance.From(fleet, fleet.Nodes.GetValueOrDefault(order.Replaces), order.Cloud, order.Region),
             Removes = order.Removes,
             Tries = (machines.Machines.GetValueOrDefault(order.After)?.Tries ?? 0) + 1,
             After = order.After,

@@ -33,7 +33,7 @@ internal static class MembershipCommandGenerator
 
     /// <summary>Servers that take leave, and what others say of themselves.</summary>
     public static Gen<Command> Leave() =>
-        from kind in Gen.Choose(0, 7)
+        from kind in Gen.Choose(0, 9)
         from name in Server
         from key in Key
         from flag in Gen.Elements(true, false)
@@ -43,6 +43,8 @@ internal static class MembershipCommandGenerator
             0 or 1 => new Command { DrainNode = new DrainNode { Name = name, IsOver = flag } },
             2 => new Command { RemoveNode = new RemoveNode { Name = name, IsSeized = flag, DueUnixMs = Soon } },
             7 => new Command { SetEntry = new SetEntry { Name = name, IsEntry = flag } },
+            8 => new Command { EditServer = new EditServer { Name = name, Title = flag ? key.ToStringUtf8() : "Франкфурт" } },
+            9 => new Command { EditServer = new EditServer { Name = name, Country = flag ? key.ToStringUtf8() : "de" } },
             3 => new Command { ForgetNode = new ForgetNode { Name = name } },
             4 => new Command { DescribeNode = new DescribeNode { Key = key, SealKey = key, Country = "nl", Revocation = flag ? "r" : "" } },
             5 => new Command { RelayReport = new RelayReport { Node = name, Description = new DescribeNode { Key = key } } },

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
+using NexaLoak.Orchestrator.Fleet.Membership.Locations;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -57,8 +58,17 @@ internal sealed record FleetNode
     /// <summary>Term of the leader that judged <see cref="Control"/>.</summary>
     public ulong ControlTerm { get; init; }
 
-    /// <summary>What it tells of itself beyond its addresses.</summary>
+    /// <summary>What it tells of itself beyond its addresses. A country that an operator has set replaces its own.</summary>
     public ServerProfile Profile { get; init; } = ServerProfile.None;
+
+    /// <summary><see cref="Profile"/> as the server reported it.</summary>
+    public ServerProfile ReportedProfile => OverriddenCountry is null ? Profile : Profile with { Country = OverriddenCountry };
+
+    /// <summary>The name of its location in users' apps; empty for none. Several servers may share it.</summary>
+    public string Title { get; init; } = "";
+
+    /// <summary>What an operator has set.</summary>
+    public AssignedLocation Assigned => new(Title, OverriddenCountry is null ? "" : Profile.Country);
 
     /// <summary>Its Raft endpoint when it joined, of which only the port still counts; empty for a founder.</summary>
     public string RaftAddress { get; init; } = "";
@@ -80,4 +90,20 @@ internal sealed record FleetNode
 
     /// <summary>Whether it has been an entry server since it joined, and so has never held a secret.</summary>
     public bool WasAlwaysEntry { get; init; }
+
+    // The country that the server reports, while an operator's replaces it.
+    private string? OverriddenCountry { get; init; }
+
+    /// <summary>The same server after an operator's edit.</summary>
+    public FleetNode WithLocation(AssignedLocation location) => With(ReportedProfile, location);
+
+    /// <summary>The same server after it has described itself.</summary>
+    public FleetNode WithReportedProfile(ServerProfile reported) => With(reported, Assigned);
+
+    private FleetNode With(ServerProfile reported, AssignedLocation location) => this with
+    {
+        Title = location.Title,
+        Profile = location.Country.Length == 0 ? reported : reported with { Country = location.Country },
+        OverriddenCountry = location.Country.Length == 0 ? null : reported.Country,
+    };
 }

@@ -28,7 +28,7 @@ internal sealed class ServerDescriber(
     {
         FleetData fleet = state.View.Fleet;
         if (raft.Status.IsReady && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.DescribeNode) && fleet.NodeByRaftId(raft.Id.Value) is { } self
-            && describe() is var profile && profile != self.Profile)
+            && describe() is var profile && profile != self.ReportedProfile)
         {
             proposer.TryForward(new Command { DescribeNode = profile.ToRecord() });
         }
