@@ -54,7 +54,7 @@ internal sealed class SiteRouteTests
         FleetData data = fleet.Fleet with { Vpn = fleet.Fleet.Vpn with { Text = ExampleDocument.Text, Names = ["vpn.example.com"] } };
         IReadOnlyList<string> inside = InsideAddresses.With([IPAddress.Parse("203.0.113.9")]);
         string current = Build();
-        JsonObject released = UserLists.Read(current);
+        JsonObject released = EngineTuningTests.WithoutProbeRoute(UserLists.Read(current));
         JsonArray rules = released["routing"]!["rules"]!.AsArray();
         JsonObject[] blocks = [.. rules.OfType<JsonObject>().Where(rule => rule.Text("outboundTag") == "nexaloak-blocked")];
         blocks[0].Remove("port");

@@ -35,6 +35,14 @@ internal sealed class VpnConfigurator(
 
     private static readonly TimeSpan MaxStartupTime = TimeSpan.FromSeconds(30);
 
+    // What each release added to the operator's config.
+    private enum Generation
+    {
+        BeforeSiteRoutes,
+        BeforeTuning,
+        Current,
+    }
+
     /// <summary>
     /// How long the engine may need until it listens: twice the duration of its last test, which loads the same files. It is significant
     /// with large geo files, and on a busy server.
@@ -88,12 +96,12 @@ internal sealed class VpnConfigurator(
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
     public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null)
     {
-        // An upgrade must not disconnect users, so an engine of the last release gets the new routes with its next restart.
-        return TryKeep(hasReleasedRoutes: false) ?? TryKeep(hasReleasedRoutes: true)
-            ?? Build(document, inside, fleet, kind ?? engines.Kind, hasReleasedRoutes: false);
+        // An upgrade must not disconnect users, so an engine of an earlier release keeps its config until that changes for another reason.
+        return TryKeep(Generation.Current) ?? TryKeep(Generation.BeforeTuning) ?? TryKeep(Generation.BeforeSiteRoutes)
+            ?? Build(document, inside, fleet, kind ?? engines.Kind, Generation.Current);
 
-        string? TryKeep(bool hasReleasedRoutes) => adopted?.TryKeep(
-            inside, Needed(fleet), Inside([], []), blocked => Build(document, blocked, fleet, kind ?? engines.Kind, hasReleasedRoutes));
+        string? TryKeep(Generation generation) => adopted?.TryKeep(
+            inside, Needed(fleet), Inside([], []), blocked => Build(document, blocked, fleet, kind ?? engines.Kind, generation));
     }
 
     /// <summary>Like <see cref="Merge"/>, but the users are added only while the configuration is written.</summary>
@@ -104,8 +112,9 @@ internal sealed class VpnConfigurator(
         return new EngineConfiguration(text, content => UserLists.Write(content, UserLists.Read(text), fleet.Users.EnumerateServed(now)));
     }
 
-    private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind, bool hasReleasedRoutes)
+    private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind, Generation generation)
     {
+        bool hasReleasedRoutes = generation is Generation.BeforeSiteRoutes;
         JsonObject root = Fill(document, fleet);
         CertificateList.Expand(root, certificate, NamesIn(fleet)[0]);
         if (HidesSite(fleet))
@@ -133,6 +142,12 @@ internal sealed class VpnConfigurator(
         GeoFolder.Mark(root, settings.Run is VpnRun.Child ? document.Inputs.Files : []);
         UserRules.Translate(root, document.Inputs.Users, kind);
         Sniffing.Adapt(root, kind);
+        if (kind is EngineKind.Xray && generation is Generation.Current && seats.Length > 0)
+        {
+            SendQueue.Limit(root);
+            ProbeRoute.Add(root);
+        }
+
         ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()), route);
         CheckAccess.Add(root, site.CheckUser());
         if (seats.Length > 0 && site.UsersSocket.Length > 0)

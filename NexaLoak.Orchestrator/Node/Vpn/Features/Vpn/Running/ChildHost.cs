@@ -45,7 +45,7 @@ internal sealed class ChildHost(
         string configuration = System.IO.File.Exists(File) ? UserLists.ReadFile(File) : "{}";
         await meter.BeginAsync(Splice.SocketsOf(configuration, sessions.List));
         ListenerPorts ports = ChildConnections.ReadPorts(configuration);
-        _process = await launcher.StartAsync("The VPN service", engine.Run(File), EngineMemory.Limit(Splice.EnvironmentFor(configuration)));
+        _process = await launcher.StartAsync("The VPN service", engine.Run(File), EngineEnvironment.For(configuration));
         sessions.Follow(_process, ports);
         _process.Said += log.Write;
         _record.Write(_process.Pid);

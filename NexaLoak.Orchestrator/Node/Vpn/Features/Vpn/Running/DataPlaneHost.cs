@@ -116,7 +116,7 @@ internal sealed class DataPlaneHost(
         adopted.OnStarting(configuration);
         await meter.ResumeAsync(ByteString.Empty, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         string label = $"{Hash(configuration)} {engine.Kind} {engine.Version} {engine.Program}";
-        Dictionary<string, string> variables = EngineMemory.Limit(Splice.EnvironmentFor(configuration));
+        Dictionary<string, string> variables = EngineEnvironment.For(configuration);
         Follow(await dataPlane.StartAsync(DataPlaneClient.Engine, engine.Run(File), label, File, variables));
     }
 

@@ -1,0 +1,40 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+/// <summary>
+/// Limits the unsent data in sockets that carry several requests, as those of XHTTP do. Linux queues megabytes of a download there, and a
+/// call's packets wait behind them. Data in flight is not limited, so the rate stays the same.
+/// </summary>
+internal static class SendQueue
+{
+    private const string TcpLevel = "6";
+    private const string NotSentLowWatermark = "25";
+    private const string Bytes = "32768";
+
+    /// <summary>An item of Xray's <c>customSockopt</c> for a system with the Linux kernel, by Go's name for it.</summary>
+    public static JsonObject LimitOn(string system) =>
+        new()
+        {
+            ["system"] = system,
+            ["network"] = "tcp",
+            ["type"] = "int",
+            ["level"] = TcpLevel,
+            ["opt"] = NotSentLowWatermark,
+            ["value"] = Bytes,
+        };
+
+    /// <summary>Sets the limit on the listeners of an Xray server's config, in place. The operator's own options follow, and win.</summary>
+    public static void Limit(JsonObject root)
+    {
+        IEnumerable<JsonObject> listeners = InboundPath
+            .In(root)
+            .Where(path => path is { IsMultiplexed: true, IsUdp: false })
+            .SelectMany(path => path.Listeners);
+        foreach (JsonObject inbound in listeners.Distinct().Where(inbound => !InboundPath.IsUnix(inbound)))
+        {
+            inbound.Part("streamSettings").Part("sockopt").Items("customSockopt").Insert(0, LimitOn("linux"));
+        }
+    }
+}
