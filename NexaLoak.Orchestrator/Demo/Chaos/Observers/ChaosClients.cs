@@ -33,8 +33,7 @@ internal sealed class ChaosClients(ChaosFleet fleet, FleetMonitor monitor) : IAs
             await NetworkFleet.ExpectAsync(
                 "the subscription lists all servers",
                 async () =>
-                    await phone.ReadAsync(source, cancellationToken)
-                    && fleet.Servers.All(server => phone.Entries.Any(entry => entry.Title.Split(' ').Contains(server.Name))),
+                    await phone.ReadAsync(source, cancellationToken) && await monitor.ListsAllServersAsync(phone, cancellationToken),
                 Timeout,
                 cancellationToken
             );

@@ -18,7 +18,8 @@ internal sealed class FleetMonitor(ChaosFleet fleet, DemoUser user)
     private const double MinStall = 0.25;
 
     private readonly AddressResolver _resolver = new(fleet.Network.Cloud.DnsEndPoint, TimeSpan.FromSeconds(2));
-    private readonly ConcurrentDictionary<IPEndPoint, string> _entries = new();
+    private readonly ConcurrentDictionary<IPEndPoint, bool> _listed = new();
+    private readonly ConcurrentDictionary<IPEndPoint, string> _relayed = new();
     private volatile IReadOnlyList<string> _published = [];
 
     /// <summary>The last DNS answer, each address with the VPN port.</summary>
@@ -37,11 +38,18 @@ internal sealed class FleetMonitor(ChaosFleet fleet, DemoUser user)
     /// <summary>Adds the entries of a subscription to the probed endpoints. Some lead through relays.</summary>
     public void Learn(PhoneApp phone)
     {
-        foreach ((string title, IPEndPoint endpoint) in phone.Entries)
+        foreach ((_, IPEndPoint endpoint) in phone.Entries)
         {
-            // A title is the country, the server, and the number of a further entry.
-            _entries[endpoint] = title.Split(' ') is [_, var server, ..] ? server : title;
+            _listed[endpoint] = true;
         }
+    }
+
+    /// <summary>Whether a subscription has an entry for each server.</summary>
+    public async Task<bool> ListsAllServersAsync(PhoneApp phone, CancellationToken cancellationToken)
+    {
+        await FindRelaysAsync(cancellationToken);
+        Dictionary<IPEndPoint, string> servers = ServersByEndpoint();
+        return fleet.Servers.All(server => phone.Entries.Any(entry => servers.GetValueOrDefault(entry.Place) == server.Name));
     }
 
     /// <summary>Observes until it is cancelled.</summary>
@@ -73,9 +81,9 @@ internal sealed class FleetMonitor(ChaosFleet fleet, DemoUser user)
         }
     }
 
-    private Task ProbeAllAsync(CancellationToken cancellationToken)
+    private Dictionary<IPEndPoint, string> ServersByEndpoint()
     {
-        Dictionary<IPEndPoint, string> endpoints = new(_entries);
+        Dictionary<IPEndPoint, string> endpoints = new(_relayed.Where(relay => _listed.ContainsKey(relay.Key)));
         foreach (ChaosServer server in fleet.AllServers)
         {
             foreach (IPAddress address in server.Addresses)
@@ -84,9 +92,14 @@ internal sealed class FleetMonitor(ChaosFleet fleet, DemoUser user)
             }
         }
 
+        return endpoints;
+    }
+
+    private Task ProbeAllAsync(CancellationToken cancellationToken)
+    {
         HashSet<string> existing = [.. fleet.Servers.Select(server => server.Name)];
         List<Task> probes = [];
-        foreach ((IPEndPoint endpoint, string server) in endpoints)
+        foreach ((IPEndPoint endpoint, string server) in ServersByEndpoint())
         {
             if (existing.Contains(server) || _published.Contains(endpoint.ToString()))
             {
@@ -118,6 +131,24 @@ internal sealed class FleetMonitor(ChaosFleet fleet, DemoUser user)
             if (await phone.ReadAsync(new IPEndPoint(voter.PublicAddress, ChaosServer.VpnPort), cancellationToken))
             {
                 Learn(phone);
+                await ReadRelaysAsync(voter, cancellationToken);
+            }
+        }
+    }
+
+    // A subscription does not say to which server an entry leads.
+    private async Task ReadRelaysAsync(ChaosServer voter, CancellationToken cancellationToken)
+    {
+        if (await voter.GetAsync("relays", cancellationToken) is not { IsOk: true } relays)
+        {
+            return;
+        }
+
+        foreach (JsonElement relay in relays.Body.GetProperty("items").EnumerateArray())
+        {
+            foreach (JsonElement ports in relay.GetProperty("ports").EnumerateArray())
+            {
+                _relayed[IPEndPoint.Parse($"{relay.Text("address")}:{ports.GetProperty("publicPort")}")] = relay.Text("server");
             }
         }
     }

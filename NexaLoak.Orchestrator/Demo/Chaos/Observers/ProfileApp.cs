@@ -97,7 +97,7 @@ internal sealed partial class ProfileApp : IAsyncDisposable
     }
 
     // sing-box logs a user's connection with its ID and age.
-    [GeneratedRegex(@" accepted \S+ \[(?<tag>.+)\]|s\] outbound/\w+\[(?<tag>.+)\]: outbound connection to ")]
+    [GeneratedRegex(@" accepted \S+ \[(?:\S+ -> )?(?<tag>.+)\]|s\] outbound/\w+\[(?<tag>.+)\]: outbound connection to ")]
     private static partial Regex RequestLine();
 
     private static string EndpointOf(JsonNode? host, JsonNode? port) =>

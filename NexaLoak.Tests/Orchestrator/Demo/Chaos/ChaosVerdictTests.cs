@@ -289,7 +289,8 @@ public sealed class ChaosVerdictTests
         Assert.That((verdict.Ok, verdict.KnownLimits.Count), Is.EqualTo((ok, ok ? 1 : 0)));
     }
 
-    [TestCase("2026/01/02 03:04:05.678901 from tcp:127.0.0.1:59858 accepted tcp:website.example.com:80 [server-2]", "server-2")]
+    [TestCase("2026/01/02 03:04:05.678901 from tcp:127.0.0.1:59858 accepted tcp:website.example.com:80 [proxy-01]", "proxy-01")]
+    [TestCase("2026/01/02 03:04:05.678901 from tcp:127.0.0.1:59858 accepted tcp:example.com:80 [step-02 -> proxy-02]", "proxy-02")]
     [TestCase("INFO[0004] [\e[38;5;34m3646022377\e[0m 1ms] outbound/vless[DE n1 2]: outbound connection to example.com:80", "DE n1 2")]
     [TestCase("INFO[0004] outbound/vless[DE n1]: outbound connection to example.com:80", "")]
     public void An_apps_log_names_the_outbound_of_a_request_but_not_of_a_probe(string line, string tag)
