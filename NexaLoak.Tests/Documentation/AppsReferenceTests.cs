@@ -23,7 +23,7 @@ public sealed class AppsReferenceTests
     private static string[] Row(ClientApp app) =>
         [
             app.Name,
-            app.Core?.Name ?? "own",
+            (app.Core?.Name ?? "own") + (app.XraySince is [var newest, ..] ? $" ({newest.Xray} from {newest.App})" : ""),
             (app.Form is SubscriptionForm.Links ? "links" : app.Core?.Name ?? app.Name)
                 + (app.FormSince is null ? "" : $" from {app.FormSince}"),
             string.Join(", ", app.Agents.Select(agent => $"`{agent}`")),

@@ -4,6 +4,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer;
 using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using AddressResolver = NexaLoak.Orchestrator.Demo.Observation.AddressResolver;
@@ -177,7 +178,7 @@ internal sealed class Relay : INetworkScenario
             throw new DemoException($"{frozen.Name} is not stalled by DPI, or {founder.Name} has no subscription.");
         }
 
-        (string title, IPEndPoint around) = refreshed.Entries.FirstOrDefault(entry => entry.Title.StartsWith(frozen.Name, StringComparison.Ordinal));
+        (string title, IPEndPoint around) = refreshed.Entries.FirstOrDefault(entry => entry.Title == Locations.Numbered(frozen.Name));
         if (around is null || around.Address.Equals(direct.Address) || !await refreshed.LoadAsync(around, cancellationToken))
         {
             throw new DemoException(

@@ -49,7 +49,7 @@ internal sealed class EntryFleetTests
         Assert.That(Held(), Is.Empty);
 
         JsonNode link = (
-            await Eventually.ReadsAsync(() => FindLinkAsync(fleet, anna, "via n3"), found => found is not null, "n3 is listed")
+            await Eventually.ReadsAsync(() => FindLinkAsync(fleet, anna, "via Server 3"), found => found is not null, "n3 is listed")
         )!;
         int port = Alone.FreePort();
         link["inbounds"] = JsonNode.Parse($$"""[{ "protocol": "socks", "listen": "127.0.0.1", "port": {{port}} }]""");
@@ -64,12 +64,12 @@ internal sealed class EntryFleetTests
         await fleet.CommandAsync(1, "vpn", "stop", used);
         await Eventually.HoldsAsync(async () => (await ServerAsync(fleet, used)).State == "down", $"{used} has stopped");
         Assert.That(await LoadsAsync(port), Is.True);
-        Assert.That(await FindLinkAsync(fleet, anna, "via n3"), Is.Not.Null);
+        Assert.That(await FindLinkAsync(fleet, anna, "via Server 3"), Is.Not.Null);
         Assert.That(Held(), Is.Empty);
 
         await fleet.CommandAsync(1, "entry", "off", "n3");
         await Eventually.HoldsAsync(
-            async () => await FindLinkAsync(fleet, anna, "n3") is not null && Held().Contains(anna.Token),
+            async () => await FindLinkAsync(fleet, anna, "Server 3") is not null && Held().Contains(anna.Token),
             "n3 serves"
         );
 

@@ -30,7 +30,7 @@ public sealed class CdnTests
         IReadOnlyList<ClientServer> all = CdnWays.Add(ways, servers, Name);
 
         Assert.That(string.Join(", ", all.Select(way => way.Title)), Is.EqualTo(expected));
-        Assert.That(all.Single(way => way.Title == "CDN ws"), Is.EqualTo(ways[1] with { Title = "CDN ws", Host = Name, ServerName = Name, RequestHost = Name }));
+        Assert.That(all.Single(way => way.Title == "CDN ws"), Is.EqualTo(ways[1] with { Title = "CDN ws", Location = "CDN", Host = Name, ServerName = Name, RequestHost = Name }));
         Assert.That(CdnWays.Add(ways, servers, ""), Is.EqualTo(ways));
     }
 

@@ -1,12 +1,15 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions;
@@ -30,21 +33,23 @@ internal sealed partial class ClientAppTests
         Id = "id",
         Security = "tls",
     };
-    private static readonly ClientServer Reality = Tls with { Security = "reality", MinClientVersion = new Version(26, 3, 27) };
+    private static readonly ClientServer Reality = Tls with
+    {
+        Title = "reality",
+        Security = "reality",
+        MinClientVersion = new Version(26, 3, 27),
+    };
 
     [TestCase("v2rayNG/2.3.5|v2rayNG/1.8.29|v2rayN/7.24.8|Happ/3.1.0/ios|Streisand/48|INCY/3.3.6|V2Box 9.8;IOS", SubscriptionForm.Xray)]
     [TestCase("v2rayNG/1.8.5|v2rayNG|v2rayN/6.23|Happy/1|curl/8|Throne/1 (Prefer ClashMeta)|", SubscriptionForm.Links)]
     [TestCase("Clash|ClashforWindows/0.20.39|clash-nyanpasu/v1.6.1|ClashMi/1.0|Flowvy/1.2|ClashX Meta/v1.4", SubscriptionForm.Clash)]
     [TestCase("koala-clash/1.0|FlClash X/v0.3|OpenClash|Stash/3.1 Clash/1.9.0|Sparkle/1.6 mihomo/1.19", SubscriptionForm.Clash)]
     [TestCase("Karing/1.2 mihomo/1.19|singbox", SubscriptionForm.SingBox)]
-    [TestCase("HiddifyNextX/4.1.1 like ClashMeta|NekoBox/Android/1.4 (Prefer ClashMeta Format)", SubscriptionForm.SingBoxLinks)]
-    [TestCase("Shadowrocket/2615", SubscriptionForm.AnyCoreLinks)]
+    [TestCase("HiddifyNextX/4.1.1 like ClashMeta|NekoBox/Android/1.4 (Prefer ClashMeta Format)", SubscriptionForm.Links)]
+    [TestCase("Shadowrocket/2615", SubscriptionForm.Links)]
     [TestCase("Outline/1.15", SubscriptionForm.Outline)]
     public void An_app_gets_the_best_format_that_it_reads(string agents, SubscriptionForm form) =>
-        Assert.That(
-            agents.Split('|').Select(agent => SubscriptionForms.For(new SubscriptionQuery("t") { Agent = agent })),
-            Is.All.EqualTo(form)
-        );
+        Assert.That(agents.Split('|').Select(agent => FormatFor(agent).Form), Is.All.EqualTo(form));
 
     [Test]
     public void No_row_hides_a_later_one()
@@ -74,7 +79,7 @@ internal sealed partial class ClientAppTests
     {
         const string WithXray = "Happ, Streisand, INCY, V2Box";
         Assert.That(Offered(PageFor(Phone, Reality, Tls)), Is.EqualTo($"{WithXray}, Hiddify, Shadowrocket, Stash"));
-        Assert.That(Offered(PageFor(Phone, Reality, Tls with { Network = "xhttp" })), Is.EqualTo($"{WithXray}, Stash"));
+        Assert.That(Offered(PageFor(Phone, Reality, Tls with { Network = "xhttp" })), Is.EqualTo(WithXray));
         Assert.That(PageFor(Phone, Tls with { Network = "quic" }), Does.Contain("No known app").And.Not.Contain("Recommended"));
     }
 
@@ -94,7 +99,7 @@ internal sealed partial class ClientAppTests
     [Test]
     public void An_app_based_on_sing_box_keeps_all_links_and_is_warned_if_it_can_use_none()
     {
-        string[] lines = Encoding.UTF8.GetString(Convert.FromBase64String(LinkList.ForSingBox([Reality]))).Split('\n');
+        string[] lines = LinksFor("HiddifyNext/4.1.1", [Reality]);
 
         Assert.That(Uri.UnescapeDataString(lines[0]), Does.EndWith("Use an app with Xray"));
         Assert.That(lines[1..], Is.EqualTo(new[] { ClientLinks.Of(Reality) }));
@@ -103,14 +108,56 @@ internal sealed partial class ClientAppTests
     [Test]
     public void The_first_link_is_one_that_the_app_can_use_and_no_reserve()
     {
-        ClientServer reserve = Tls with { Port = 8443, IsReserve = true };
+        ClientServer reserve = Tls with { Title = "reserve", Port = 8443, IsReserve = true };
         ClientServer[] all = [reserve, Reality, Tls];
 
-        Assert.That(Lines(LinkList.Of(all)), Is.EqualTo(new[] { Reality, Tls, reserve }.Select(ClientLinks.Of)));
-        Assert.That(Lines(LinkList.ForSingBox(all)), Is.EqualTo(new[] { Tls, reserve, Reality }.Select(ClientLinks.Of)));
-        Assert.That(Lines(LinkList.ForAnyCore(all)), Is.EqualTo(new[] { Tls, reserve, Reality }.Select(ClientLinks.Of)));
+        Assert.That(LinksFor("v2rayNG/2.0.17", all), Is.EqualTo(new[] { Reality, Tls, reserve }.Select(ClientLinks.Of)));
+        Assert.That(LinksFor("v2rayNG/2.0.16", all), Is.EqualTo(new[] { Tls, reserve }.Select(ClientLinks.Of)));
+        Assert.That(LinksFor("HiddifyNext/4.1.1", all), Is.EqualTo(new[] { Tls, reserve }.Select(ClientLinks.Of)));
+        Assert.That(LinksFor("Shadowrocket/2615", all), Is.EqualTo(new[] { Tls, reserve, Reality }.Select(ClientLinks.Of)));
+    }
 
-        static string[] Lines(string list) => Encoding.UTF8.GetString(Convert.FromBase64String(list)).Split('\n');
+    [TestCase("v2rayNG/1.8.29", false)]
+    [TestCase("v2rayNG/2.0.16", false)]
+    [TestCase("v2rayN/7.19.5", false)]
+    [TestCase("v2rayNG/2.0.17", true)]
+    [TestCase("v2rayN/7.20.0", true)]
+    [TestCase("Happ/4.2.1/ios", true)]
+    public void An_old_Xray_fails_over_without_REALITY_and_probes_no_loopback(string agent, bool isCurrent)
+    {
+        JsonNode config = XrayProfile.Of(DefaultEntries.Of(3), DirectSites.None, core: FormatFor(agent).Core)[0]!;
+        string[] observed = [.. config["observatory"]!["subjectSelector"]!.AsArray().GetValues<string>()];
+        IEnumerable<string> probed = config["outbounds"]!
+            .AsArray()
+            .Where(outbound => observed.Any(prefix => $"{outbound!["tag"]}".StartsWith(prefix, StringComparison.Ordinal)))
+            .Select(outbound => $"{outbound!["protocol"]}");
+
+        Assert.That(probed, Is.Not.Empty.And.All.EqualTo(isCurrent ? "loopback" : "vless"));
+        Assert.That(config.ToJsonString().Contains("reality", StringComparison.Ordinal), Is.EqualTo(isCurrent));
+    }
+
+    [TestCase("Stash/3.3.3 Clash/1.9.0", "auth", true)]
+    [TestCase("clash-verge/v2.4.5", "password", true)]
+    [TestCase("ClashMetaForAndroid/2.11.20.Meta", "password", false)]
+    public void Each_Clash_app_gets_its_dialect_and_a_local_port_only_if_it_needs_one(string agent, string credential, bool hasPort)
+    {
+        SubscriptionFormat format = FormatFor(agent, "clash");
+        JsonNode profile = JsonNode.Parse(
+            ClashProfile.Write(DefaultEntries.Of(1), DirectSites.None, core: format.Core, hasLocalProxy: format.NeedsLocalProxy)
+        )!;
+
+        JsonNode hysteria = profile["proxies"]!.AsArray().First(proxy => (string?)proxy!["type"] == "hysteria2")!;
+        Assert.That((string?)hysteria[credential], Is.EqualTo(DefaultEntries.Of(1)[0].Id));
+        Assert.That(profile["mixed-port"] is not null, Is.EqualTo(hasPort));
+    }
+
+    [Test]
+    public void Apps_that_get_different_answers_have_different_cache_keys()
+    {
+        const string Agents =
+            "v2rayNG/1.9.30|v2rayNG/2.3.5|Happ/4|Stash/3|clash|ClashMetaForAndroid/2|SFA|SFA (sing-box 1.14.0)|curl|NekoBox";
+
+        Assert.That(Agents.Split('|').Select(agent => $"{FormatFor(agent)}"), Is.Unique);
     }
 
     [TestCase("Happ/3.1.0/Android/17401234567", "Happ/3.1.0")]
@@ -120,6 +167,12 @@ internal sealed partial class ClientAppTests
     [TestCase("=1+1", "")]
     public void Only_the_product_of_a_user_agent_is_kept(string header, string product) =>
         Assert.That(UserAgent.Parse(header).Product, Is.EqualTo(product));
+
+    private static SubscriptionFormat FormatFor(string agent, string form = "") =>
+        SubscriptionForms.For(new SubscriptionQuery("t") { Agent = agent, Form = form })!;
+
+    private static string[] LinksFor(string agent, ClientServer[] servers) =>
+        Encoding.UTF8.GetString(Convert.FromBase64String(LinkList.Of(servers, FormatFor(agent, "links").Core))).Split('\n');
 
     private static string PageFor(string browser, params ClientServer[] servers) =>
         UserPage.Of(

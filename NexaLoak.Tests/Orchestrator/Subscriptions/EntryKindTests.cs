@@ -67,8 +67,9 @@ internal sealed class EntryKindTests : IDisposable
         )!;
         JsonNode auto = profile["outbounds"]!.AsArray().Single(outbound => (string?)outbound!["tag"] == "auto")!;
         string?[] tags = [.. auto["outbounds"]!.AsArray().Select(tag => (string?)tag)];
-        Assert.That(tags, Has.Length.EqualTo(6));
-        Assert.That(tags, Is.SupersetOf(new[] { Main, Standby }));
+        IEnumerable<JsonNode?> members = profile["outbounds"]!.AsArray().Where(outbound => tags.Contains((string?)outbound!["tag"]));
+        Assert.That(tags, Has.Length.EqualTo(7), "six paths, and a copy of the first");
+        Assert.That(members.Select(member => (string?)member!["server"]), Is.SupersetOf(new[] { Main, Standby }));
     }
 
     [Test]

@@ -52,6 +52,21 @@ public sealed class ServerOrderTests
         Assert.That(Names(fleet, "", "")[0], Is.EqualTo(first[0]));
     }
 
+    [TestCase(Strategy.RoundRobin)]
+    [TestCase(Strategy.LeastConnections)]
+    [TestCase(Strategy.WeightedLatency)]
+    public void A_profile_keeps_its_order_whatever_the_strategy_and_whichever_server_is_known_to_work(int strategy)
+    {
+        FleetData later = Fleet((3, ReachClass.Ok));
+        later = later with { Pools = later.Pools with { Pools = later.Pools.Pools.SetItem("", new("", "", 0, 0, (Strategy)strategy)) } };
+
+        Assert.That(Orders(later), Is.EqualTo(Orders(Fleet())));
+        Assert.That(Orders(later).DistinctBy(order => order[..2]).Count(), Is.EqualTo(5));
+
+        static IEnumerable<string> Orders(FleetData fleet) => Enumerable.Range(1, 50).Select(user => string.Concat(
+            ServerOrder.For(fleet, Anna with { Number = (ulong)user }, Here, "IR", 0, hasFailover: true).Select(one => one.Node.Name)));
+    }
+
     [TestCase(ReachClass.Port, "8443 chrome False 443 chrome False")]
     [TestCase(ReachClass.Policed, "443 firefox True 8443 firefox True")]
     [TestCase(ReachClass.Ok, "443 chrome False 8443 chrome False")]

@@ -12,13 +12,13 @@ public sealed class SubscriptionFormTests
     private const string Id = "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11";
 
     [TestCase("v2rayNG/1.9.30", "*/*", "", 3)]
-    [TestCase("HiddifyNext/2.5.7 (android) like ClashMeta v2ray sing-box", "*/*", "", 7)]
+    [TestCase("HiddifyNext/2.5.7 (android) like ClashMeta v2ray sing-box", "*/*", "", 0)]
     [TestCase("v2rayNG/1.9.30", "*/*", "links", 0)]
-    [TestCase("HiddifyNext/4.1.1 (ios) like ClashMeta v2ray sing-box", "*/*", "v2ray", 7)]
+    [TestCase("HiddifyNext/4.1.1 (ios) like ClashMeta v2ray sing-box", "*/*", "v2ray", 0)]
     [TestCase("", "", "", 0)]
     [TestCase("SFA/1.12.0 (Build 1; sing-box 1.12.0)", "*/*", "", 1)]
-    [TestCase("SFA/1.14.0 (660; sing-box 1.14.0; language en_US)", "*/*", "", 5)]
-    [TestCase("SFI/2.0.1 (Build 3; sing-box 2.0.1)", "*/*", "sing-box", 5)]
+    [TestCase("SFA/1.14.0 (660; sing-box 1.14.0; language en_US)", "*/*", "", 1)]
+    [TestCase("SFI/2.0.1 (Build 3; sing-box 2.0.1)", "*/*", "sing-box", 1)]
     [TestCase("SFA/1.14.0 (660; sing-box 1.13.21; language en_US)", "*/*", "", 1)]
     [TestCase("SFA/1.14.0-alpha.2 (640; sing-box 1.14.0-alpha.2; language en_US)", "*/*", "", 1)]
     [TestCase("Karing/1.2 (like; sing-box 1.14.0)", "*/*", "", 1)]
@@ -30,7 +30,17 @@ public sealed class SubscriptionFormTests
     [TestCase("SFA/1.12.0", "", "Clash-Meta", 2)]
     [TestCase("SFA/1.12.0", "", "usage", null)]
     public void The_form_is_the_one_that_the_path_names_or_follows_from_the_app(string agent, string accept, string form, int? expected) =>
-        Assert.That(SubscriptionForms.For(new SubscriptionQuery(Id) { Agent = agent, Accept = accept, Form = form }), Is.EqualTo((SubscriptionForm?)expected));
+        Assert.That(SubscriptionForms.For(new SubscriptionQuery(Id) { Agent = agent, Accept = accept, Form = form })?.Form, Is.EqualTo((SubscriptionForm?)expected));
+
+    [TestCase("SFA/1.14.0 (660; sing-box 1.14.0; language en_US)", "1.14")]
+    [TestCase("SFA (sing-box 1.14.4; language en_US)", "1.14")]
+    [TestCase("SFW (sing-box 1.15.0; language ru_RU)", "1.15")]
+    [TestCase("SFI/2.0.1 (Build 3; sing-box 2.0.1)", "2.0")]
+    [TestCase("SFA/1.14.0 (660; sing-box 1.13.21; language en_US)", "1.13")]
+    [TestCase("SFA/1.14.0-alpha.2 (640; sing-box 1.14.0-alpha.2; language en_US)", null)]
+    [TestCase("Karing/1.2 (like; sing-box 1.14.0)", null)]
+    public void Only_a_release_of_an_official_app_states_its_version_of_sing_box(string agent, string? version) =>
+        Assert.That(SubscriptionForms.For(new SubscriptionQuery(Id) { Agent = agent })!.Core!.Version?.ToString(), Is.EqualTo(version));
 
     [TestCase("G", true)]
     [TestCase("GET /index.html", true)]

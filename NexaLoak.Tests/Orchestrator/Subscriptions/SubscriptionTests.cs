@@ -32,7 +32,7 @@ internal sealed class SubscriptionTests : VpnNodeTests
         HttpResponseMessage? answer = null;
         await Eventually.HoldsAsync(async () => (answer = await TryAsync(http, path)) is { IsSuccessStatusCode: true } && answer.Headers.Contains("profile-title"), "the subscription is there");
         string servers = Encoding.UTF8.GetString(Convert.FromBase64String(await answer!.Content.ReadAsStringAsync()));
-        Assert.That(servers, Does.Match($"^vless://{id}@127.0.0.1:{Port}[?].*#n1\nvless://{id}@vpn.example.com:{Port}[?].*#vpn.example.com$"));
+        Assert.That(servers, Does.Match($"^vless://{id}@127.0.0.1:{Port}[?].*#Server%201\nvless://{id}@vpn.example.com:{Port}[?].*#Any%20server$"));
         Assert.That(answer.Headers.GetValues("subscription-userinfo").Single(), Does.Match("expire=\\d{10}$"));
 
         Assert.That(await http.GetStringAsync(new Uri(http.BaseAddress!, "/")), Is.EqualTo("the website at /"));

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -40,7 +39,9 @@ public sealed class ClientMatrixTests
         IReadOnlyList<string> report = await node.RunAsync("vpn", "set", node.Document);
         IReadOnlyList<string> printed = await node.RunAsync("users", "add", "anna");
         Handout whole = await node.SubscribeAsync(printed[0]);
-        Handout handout = whole.WithoutEntriesAt(SiteCertificate.Domain);
+        string id = new Uri(whole.Links.First(link => link.StartsWith("vless:", StringComparison.Ordinal))).UserInfo;
+        Handout handout = Derive(engine, await File.ReadAllTextAsync(node.Document), node.PortFor(MatrixNode.ServicePort), id);
+        Assert.That(whole.Links.Select(WithoutTitle), Is.SupersetOf(handout.Links.Select(WithoutTitle)), "the node serves these entries");
         Assert.That(whole.Links, Has.Count.GreaterThan(handout.Links.Count), "there are entries by name");
         string[] links = [.. printed.Where(line => line.Split("://") is [not "https", _])];
 
@@ -51,7 +52,7 @@ public sealed class ClientMatrixTests
         );
         Assert.That(report.Any(line => line.StartsWith("Engine warning: REALITY", StringComparison.Ordinal)), Is.EqualTo(engine == "xray"));
         Assert.That((links.Length, handout.Links.Count), Is.EqualTo((inbounds, inbounds)));
-        Assert.That(handout.SingBox.ToJsonString(), Does.Contain("203.0.113.0/24"), "the direct list");
+        Assert.That(whole.SingBox.ToJsonString(), Does.Contain("203.0.113.0/24"), "the direct list");
         Assert.That(await node.RunAsync("vpn", "show"), Has.None.Contains("\"nexaloak\""));
 
         MatrixClient[] clients = [.. cores.Select(core => new MatrixClient(core, links, handout, node.Folder))];
@@ -91,15 +92,26 @@ public sealed class ClientMatrixTests
     }
 
     // The test above compares the same files with what has just passed bytes.
-    [TestCase("v2ray", "4.34.0")]
-    [TestCase("xray", "26.7.28")]
-    public void The_entries_are_those_that_passed_with_real_clients(string engine, string version)
+    [TestCase("v2ray")]
+    [TestCase("xray")]
+    public void The_entries_are_those_that_passed_with_real_clients(string engine)
     {
-        JsonObject root = OperatorDocument.Parse(MatrixNode.Template(engine), engine).ToJson();
+        Handout handout = Derive(engine, MatrixNode.Template(engine), MatrixNode.ServicePort, MatrixNode.RecordedId);
+
+        GoldenFile.Check($"matrix-{engine}.txt", handout.Record());
+        SingBoxReader.Check(handout.SingBox);
+        ClashReader.Check(handout.Clash.ToJsonString());
+    }
+
+    private static string WithoutTitle(string link) => LinkImporter.Import(link).With("tag", "any").ToJsonString();
+
+    private static Handout Derive(string engine, string config, int port, string id)
+    {
+        JsonObject root = OperatorDocument.Parse(config, engine).ToJson();
         Placeholders.Fill(root, name => name switch
             {
                 "address" => "127.0.0.1",
-                "port" => $"{MatrixNode.ServicePort}",
+                "port" => $"{port}",
                 _ => MatrixNode.Keys.GetValueOrDefault(name.Split(':')[^1], $"${{{name}}}"),
             });
         IReadOnlyList<ClientServer> servers = ClientServer.In(
@@ -108,24 +120,14 @@ public sealed class ClientMatrixTests
             {
                 Name = "anna",
                 Number = 1,
-                Id = MatrixNode.RecordedId,
+                Id = id,
             },
             "127.0.0.1",
             SiteCertificate.Domain,
             "n1",
-            ServerEngine.Of(Enum.Parse<EngineKind>(engine, ignoreCase: true), version)
+            ServerEngine.Of(Enum.Parse<EngineKind>(engine, ignoreCase: true), engine == "xray" ? "26.7.28" : "4.34.0")
         );
-        DirectSites direct = DirectSites.In(root);
-        var handout = new Handout(
-            [.. servers.Select(ClientLinks.Of)],
-            XrayProfile.Of(servers, direct),
-            SingBoxProfile.Of(servers, direct),
-            JsonNode.Parse(ClashProfile.Write(servers, direct))!.AsObject()
-        );
-
-        GoldenFile.Check($"matrix-{engine}.txt", handout.Record());
-        SingBoxReader.Check(handout.SingBox);
-        ClashReader.Check(ClashProfile.Write(servers, direct));
+        return Handout.WithEach(servers, DirectSites.In(root));
     }
 
     // Only the entries that differ are tried again, so each one that passes downloads once.

@@ -47,16 +47,26 @@ internal sealed record Core(string Name, string Program)
         {
             root.Remove("mixed-port");
             root["dns"]!["nameserver"] = new JsonArray("rcode://refused");
-            root["hosts"] = new JsonObject { ["+.test"] = "198.51.100.1", ["+.ir"] = "198.51.100.2" };
+            root["hosts"] = new JsonObject
+            {
+                ["+.test"] = "198.51.100.1",
+                ["+.ir"] = "198.51.100.2",
+                ["listed.example"] = "203.0.113.9",
+            };
         }
         else if (IsSingBox)
         {
             root["route"]!["auto_detect_interface"] = false;
-            root["dns"]!["servers"] = JsonNode.Parse("""[{ "type": "hosts", "tag": "remote" }, { "type": "hosts", "tag": "local" }]""");
+            JsonArray resolvers = root["dns"]!["servers"]!.AsArray();
+            const string Hosts = """{ "site.test": "198.51.100.1", "notbank.test": "198.51.100.1", "listed.example": "203.0.113.9" }""";
+            resolvers[0] = JsonNode.Parse($$"""{ "type": "hosts", "tag": "remote", "predefined": {{Hosts}} }""");
+            resolvers[1] = JsonNode.Parse("""{ "type": "hosts", "tag": "local" }""");
         }
         else
         {
-            root["dns"] = JsonNode.Parse("""{ "hosts": { "domain:test": "198.51.100.1", "domain:ir": "198.51.100.2" } }""");
+            root["dns"] = JsonNode.Parse(
+                """{ "hosts": { "domain:test": "198.51.100.1", "domain:ir": "198.51.100.2", "listed.example": "203.0.113.9" } }"""
+            );
         }
 
         return root;

@@ -1,6 +1,9 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
 
@@ -15,36 +18,23 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
             .Select(config =>
             {
                 JsonObject outbound = config!["outbounds"]![0]!.DeepClone().AsObject();
-                outbound["tag"] = (string?)config["remarks"];
+                outbound["tag"] = $"{config["remarks"]}".Split(' ', 2)[1];
                 return outbound;
             });
 
     public IEnumerable<JsonObject> SingBoxOutbounds =>
         SingBox["outbounds"]!.AsArray().OfType<JsonObject>().Where(outbound => outbound["server"] is not null);
 
-    /// <summary>The same without the entries that connect to a name, which no resolver here knows. Their titles begin with it.</summary>
-    public Handout WithoutEntriesAt(string name)
+    /// <summary>A subscription with a numbered location for each entry, because a profile has only some entries of a location.</summary>
+    public static Handout WithEach(IReadOnlyList<ClientServer> entries, DirectSites direct)
     {
-        (JsonObject singBox, JsonObject clash) = ((JsonObject)SingBox.DeepClone(), (JsonObject)Clash.DeepClone());
-        JsonArray outbounds = singBox["outbounds"]!.AsArray();
-        outbounds.RemoveAll(outbound => IsAtName(outbound!["tag"]));
-        clash["proxies"]!.AsArray().RemoveAll(proxy => IsAtName(proxy!["name"]));
-        IEnumerable<JsonNode?> groups = outbounds
-            .Select(outbound => outbound!["outbounds"])
-            .Concat(clash["proxy-groups"]!.AsArray().Select(group => group!["proxies"]));
-        foreach (JsonArray members in groups.OfType<JsonArray>())
-        {
-            members.RemoveAll(IsAtName);
-        }
-
+        ClientServer[] apart = [.. entries.Select((entry, index) => entry with { Location = $"{index:00} {entry.Title}" })];
         return new Handout(
-            [.. Links.Where(link => !IsAtName(LinkImporter.Import(link)["tag"]))],
-            [.. Xray.Where(config => !IsAtName(config!["remarks"])).Select(config => config!.DeepClone())],
-            singBox,
-            clash
+            [.. entries.Select(ClientLinks.Of)],
+            XrayProfile.Of(apart, direct),
+            SingBoxProfile.Of(apart, direct),
+            JsonNode.Parse(ClashProfile.Write(apart, direct))!.AsObject()
         );
-
-        bool IsAtName(JsonNode? title) => ((string)title!).StartsWith(name, StringComparison.Ordinal);
     }
 
     /// <summary>One line for each entry.</summary>

@@ -168,7 +168,7 @@ internal sealed partial class MatrixNode : IAsyncDisposable
         await LoopbackServer.ForwardAsync(tls, _ports[ProxiedPort], stop);
     }
 
-    private int PortFor(int port) => _ports.TryGetValue(port, out int free) ? free : _ports[port] = Alone.FreePort();
+    public int PortFor(int port) => _ports.TryGetValue(port, out int free) ? free : _ports[port] = Alone.FreePort();
 
     [GeneratedRegex(@"\b200\d\d\b")]
     private static partial Regex Port();

@@ -39,7 +39,10 @@ public sealed class ProfileRoutingTests
             Assert.That(await GetAsync(socks, host), Is.EqualTo("vpn"), host);
         }
 
-        foreach (string host in (string[])["shop.ir", "bank.test", "www.bank.test", "203.0.113.7", "192.168.1.1", "printer.local"])
+        foreach (
+            string host in (string[])
+                ["shop.ir", "bank.test", "www.bank.test", "203.0.113.7", "listed.example", "192.168.1.1", "printer.local"]
+        )
         {
             Assert.That(await GetAsync(socks, host), Is.EqualTo("direct"), host);
         }

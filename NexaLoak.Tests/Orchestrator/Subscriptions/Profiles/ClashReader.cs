@@ -44,7 +44,7 @@ internal static class ClashReader
         foreach (Dictionary<object, object> group in Maps(root["proxy-groups"]))
         {
             bool isSelector = Text(group["name"]) == "proxy";
-            Assert.That(Text(group["type"]), isSelector ? Is.EqualTo("select") : Is.AnyOf("url-test", "fallback"));
+            Assert.That(Text(group["type"]), isSelector ? Is.EqualTo("select") : Is.EqualTo("fallback"));
             Assert.That(((List<object>)group["proxies"]).Select(Text), Is.SubsetOf(names));
             Assert.That(isSelector || Uri.TryCreate(Text(group["url"]), UriKind.Absolute, out _), Is.True);
         }

@@ -20,6 +20,7 @@ internal static class DefaultEntries
         var tls = new ClientServer
         {
             Title = $"n{number}-tls",
+            Location = $"Server {number}",
             Protocol = "vless",
             Host = $"203.0.113.{number}",
             Port = 443,

@@ -7,7 +7,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
 
-/// <summary>Which blocks the group <c>auto</c> survives, and which of its members Xray probes.</summary>
+/// <summary>Which blocks the group <c>auto</c> survives, and the order of its members.</summary>
 [Parallelizable(ParallelScope.All)]
 public sealed class GroupMembersTests
 {
@@ -54,36 +54,26 @@ public sealed class GroupMembersTests
     }
 
     [Test]
-    public void A_copy_of_an_inbound_on_another_port_is_probed_although_the_servers_fill_the_group()
+    public void A_copy_of_an_inbound_on_another_port_is_a_member_although_the_servers_fill_the_group()
     {
         ClientServer[] entries = [.. Ordinary(3).SelectMany(one => (ClientServer[])[one, one with { Port = 8443 }])];
 
-        Assert.That(Xray(entries).Probed.Select(member => member.Port), Is.SupersetOf((int[])[443, 8443]));
+        Assert.That(Auto(ClientCore.Xray, entries).Select(member => member.Port), Is.SupersetOf((int[])[443, 8443]));
     }
 
     [Test]
-    public void Xray_probes_open_connections_and_keeps_the_rest_on_standby()
+    public void Xray_tries_Vision_on_each_server_and_then_XHTTP_on_the_first()
     {
-        XrayFailover one = Xray(DefaultEntries.Of(1));
-        XrayFailover three = Xray(DefaultEntries.Of(3));
-
-        Assert.That(Titles(one.Probed), Is.EqualTo("n1-xhttp"));
-        Assert.That(Titles(one.Standby), Is.EqualTo($"{DefaultEntries.Name} n1-tcp n1-udp {DefaultEntries.Name} (4)"));
-        Assert.That(one.Fallback!.Title, Is.EqualTo("n1-tcp"));
-        Assert.That(Titles(three.Probed), Is.EqualTo("n1-xhttp n2-xhttp"));
-        Assert.That(three.Standby.Count(member => member.IsReserve), Is.EqualTo(5));
-        Assert.That(three.Fallback!.Title, Is.EqualTo("n3-xhttp"));
+        Assert.That(Titles(Auto(ClientCore.Xray, Ordinary(1))), Is.EqualTo($"n1-vision n1-xhttp {DefaultEntries.Name}"));
+        Assert.That(Titles(Auto(ClientCore.Xray, DefaultEntries.Of(3))), Does.StartWith("n1-vision n2-vision n3-vision n1-xhttp "));
     }
 
     [Test]
-    public void Without_reserves_Xray_needs_no_standby_which_old_versions_cannot_run()
+    public void Members_keep_the_fleets_order_even_if_a_later_one_shares_less_with_the_first()
     {
-        XrayFailover reality = Xray(Ordinary(3));
-        XrayFailover tls = Xray([.. Ordinary(3).Where(entry => entry.Security == "tls")]);
+        ClientServer[] tls = [.. Ordinary(3).Where(entry => entry.Security == "tls")];
 
-        Assert.That((Titles(reality.Probed), reality.Fallback!.Title), Is.EqualTo(("n1-xhttp n2-xhttp n3-xhttp", DefaultEntries.Name)));
-        Assert.That((Titles(tls.Probed), tls.Fallback!.IsByName), Is.EqualTo(("n1-tls n2-tls", true)));
-        Assert.That(reality.Standby.Concat(tls.Standby), Is.Empty);
+        Assert.That(Titles(Auto(ClientCore.Xray, [tls[0], tls[1], tls[2] with { Port = 8443 }])), Is.EqualTo("n1-tls n2-tls n3-tls"));
     }
 
     [Test]
@@ -97,8 +87,6 @@ public sealed class GroupMembersTests
     private static ClientServer[] Ordinary(int servers) => [.. DefaultEntries.Of(servers).Where(entry => !entry.IsReserve)];
 
     private static string Titles(IEnumerable<ClientServer> members) => string.Join(' ', members.Select(member => member.Title));
-
-    private static XrayFailover Xray(ClientServer[] entries) => XrayFailover.Of(Auto(ClientCore.Xray, entries), FailoverMode.Economical);
 
     private static IReadOnlyList<ClientServer> Auto(ClientCore core, ClientServer[] entries, FailoverMode mode = FailoverMode.Economical) =>
         ProfilePlan.For(core, entries, DirectSites.None, mode).Groups[0].Members;

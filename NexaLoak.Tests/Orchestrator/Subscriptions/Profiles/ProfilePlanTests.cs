@@ -13,21 +13,24 @@ namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
 public sealed class ProfilePlanTests
 {
     [Test]
-    public void Each_country_has_a_group_if_there_are_several()
+    public void Users_choose_between_auto_and_the_locations()
     {
         ClientServer[] servers = [Server(1, "NL"), Server(2, "DE"), Server(3, "NL"), Server(4, "")];
+        string[] choices = ["auto", "DE", "NL"];
 
-        Assert.That(Groups(servers), Is.EqualTo(["auto: n1 n2 n3", "auto DE: n2", "auto NL: n1 n3"]));
-        Assert.That(Groups([servers[0], servers[2]]), Is.EqualTo(["auto: n1 n3"]));
+        Assert.That(Groups(servers), Is.EqualTo(["auto: n1 n2 n3", "DE: n2", "NL: n1 n3"]));
+        Assert.That(XrayProfile.Of(servers, DirectSites.None).Select(config => (string?)config!["remarks"]), Is.EqualTo(choices));
         Assert.That(
-            XrayProfile.Of(servers, DirectSites.None).Select(config => (string?)config!["remarks"]),
-            Is.EqualTo(["auto", "auto DE", "auto NL", "n1", "n2", "n3", "n4"])
+            SingBoxProfile.Of(servers, DirectSites.None)["outbounds"]![0]!["outbounds"]!.AsArray().GetValues<string>(),
+            Is.EqualTo(choices)
         );
+        JsonNode clash = JsonNode.Parse(ClashProfile.Write(servers, DirectSites.None))!;
+        Assert.That(clash["proxy-groups"]![0]!["proxies"]!.AsArray().GetValues<string>(), Is.EqualTo(choices));
     }
 
-    [TestCase(true, "tls", 15)]
-    [TestCase(false, "reality", 30)]
-    public void Xray_fails_over_in_time_for_a_retry_while_another_member_hangs(bool isFast, string security, int limit)
+    [TestCase(true, "tls", 1, 15)]
+    [TestCase(false, "reality", 2, 60)]
+    public void Xray_fails_over_in_time_for_a_retry_while_another_member_hangs(bool isFast, string security, int rounds, int limit)
     {
         const int ProbeTimeout = 5;
         const int RetryAndResponse = 2;
@@ -35,8 +38,8 @@ public sealed class ProfilePlanTests
         JsonNode config = XrayProfile.Of(servers, DirectSites.None, isFast ? FailoverMode.Fast : FailoverMode.Economical)[0]!;
         int pause = int.Parse(config["observatory"]!["probeInterval"]!.GetValue<string>().TrimEnd('s'), CultureInfo.InvariantCulture);
 
-        // The server fails just after its probe. That round waits for the member that hangs, and the next one detects the failure.
-        Assert.That(ProbeTimeout + pause + ProbeTimeout + RetryAndResponse, Is.LessThanOrEqualTo(limit));
+        // The server fails just after its probe. That round waits for the member that hangs, and the next ones detect the failure.
+        Assert.That(ProbeTimeout + (rounds * (pause + ProbeTimeout)) + RetryAndResponse, Is.LessThanOrEqualTo(limit));
     }
 
     [Test]
@@ -47,7 +50,7 @@ public sealed class ProfilePlanTests
             .. Enumerable.Range(1, 50).Select(number => Server(number, "")).SelectMany(one => (ClientServer[])[one, AsXhttp(one)]),
         ];
 
-        Assert.That(Groups(servers), Is.EqualTo(["auto: n1x n2x n3x"]));
+        Assert.That(Groups(servers), Is.EqualTo(["auto: n1 n2 n3"]));
     }
 
     [Test]
@@ -64,8 +67,8 @@ public sealed class ProfilePlanTests
     [Test]
     public void Titles_are_unique() =>
         Assert.That(
-            Groups([Server(1, "") with { Title = "auto" }, Server(2, ""), Server(3, "") with { Title = "n2" }]),
-            Is.EqualTo(["auto: auto #2 n2 n2 #2"])
+            Groups([Server(1, "") with { Title = "auto" }, Server(2, "DIRECT"), Server(3, "") with { Title = "n2" }]),
+            Is.EqualTo(["auto: auto (2) n2 n2 (2)", "DIRECT (2): n2"])
         );
 
     [Test]
@@ -73,7 +76,10 @@ public sealed class ProfilePlanTests
     {
         var direct = new DirectSites([.. Enumerable.Range(0, DirectSites.MaxCount).Select(number => $"site-{number}.example")], []);
 
-        Assert.That(XrayProfile.Of([.. Enumerable.Range(1, 100).Select(number => Server(number, ""))], direct), Has.Count.EqualTo(20));
+        Assert.That(
+            XrayProfile.Of([.. Enumerable.Range(1, 100).Select(number => Server(number, $"{number}"))], direct),
+            Has.Count.EqualTo(20)
+        );
     }
 
     private static IEnumerable<string> Groups(ClientServer[] servers) =>
@@ -83,11 +89,11 @@ public sealed class ProfilePlanTests
 
     private static ClientServer AsXhttp(ClientServer server) => server with { Title = $"{server.Title}x", Network = "xhttp" };
 
-    private static ClientServer Server(int number, string country) =>
+    private static ClientServer Server(int number, string location) =>
         new()
         {
             Title = $"n{number}",
-            Country = country,
+            Location = location,
             Protocol = "vless",
             Host = $"203.0.113.{number}",
             Port = 443,

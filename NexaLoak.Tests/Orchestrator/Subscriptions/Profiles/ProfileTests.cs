@@ -23,9 +23,9 @@ public sealed class ProfileTests
     [
         Server("\U0001F1E9\U0001F1EA n1"),
         Server("""NL "2": {#x} 'y' \ud83c\udde9 <b> & Ж""") with { Network = "ws", Path = "/p?ed=1", RequestHost = "cdn.example.com" },
-        Server("VMess") with { Protocol = "vmess", Country = "DE" },
+        Server("VMess") with { Protocol = "vmess" },
         Server("Trojan") with { Protocol = "trojan", Host = "2001:db8::1", Port = 8443, IsSingle = true, Fingerprint = "firefox" },
-        Server("Plain") with { Security = "none", ServerName = "", Alpn = [], Country = "NL" },
+        Server("Plain") with { Security = "none", ServerName = "", Alpn = [] },
     ];
 
     private static readonly ClientServer[] All =
@@ -50,12 +50,21 @@ public sealed class ProfileTests
     [Test]
     public void Sing_box_1_14_also_gets_a_handshake_timeout_for_each_server_with_TLS()
     {
-        JsonObject profile = SingBoxProfile.Of(All, Direct, hasHandshakeTimeout: true);
+        JsonObject profile = SingBoxProfile.Of(All, Direct, version: new Version(1, 14));
         List<JsonObject> secured = [.. profile["outbounds"]!.AsArray().Select(outbound => outbound!["tls"]).OfType<JsonObject>()];
 
         Assert.That(secured.Select(tls => (string?)tls["handshake_timeout"]), Is.Not.Empty.And.All.EqualTo("5s"));
         secured.ForEach(tls => tls.Remove("handshake_timeout"));
         Assert.That(Write(profile), Is.EqualTo(Write(SingBoxProfile.Of(All, Direct))));
+    }
+
+    [Test]
+    public void Sing_box_refuses_IPv6_addresses_at_once_unless_all_servers_reach_them([Values] bool hasIpv6)
+    {
+        ClientServer[] servers = [Old[0] with { ReachesIpv6 = true }, Old[2] with { ReachesIpv6 = hasIpv6 }];
+        IEnumerable<string> actions = SingBoxProfile.Of(servers, Direct)["route"]!["rules"]!.AsArray().Select(rule => $"{rule!["action"]}");
+
+        Assert.That(actions.TakeWhile(action => action != "sniff").Contains("reject"), Is.EqualTo(!hasIpv6));
     }
 
     [Test]
@@ -85,11 +94,11 @@ public sealed class ProfileTests
     }
 
     [Test]
-    public async Task V2Ray_itself_accepts_what_is_for_Xray()
+    public async Task V2Ray_itself_accepts_the_configs_with_one_member()
     {
         V2Ray.Require();
         using var folder = new TempDirectory();
-        foreach ((int number, JsonNode? configuration) in XrayProfile.Of(Old, Direct).Index())
+        foreach ((int number, JsonNode? configuration) in XrayProfile.Of(Old, Direct).Skip(1).Index())
         {
             string file = Path.Combine(folder.Path, $"{number}.json");
             await File.WriteAllTextAsync(file, configuration!.ToJsonString());
@@ -110,7 +119,8 @@ public sealed class ProfileTests
 
     private static ClientServer Server(string title) => new()
     {
-        Title = title, Protocol = "vless", Host = "203.0.113.1", Port = 443, Id = Id, Security = "tls", ServerName = "vpn.example.com", Alpn = ["http/1.1"],
+        Title = title, Location = title, Protocol = "vless",
+        Host = "203.0.113.1", Port = 443, Id = Id, Security = "tls", ServerName = "vpn.example.com", Alpn = ["http/1.1"],
     };
 
     private static string Write(JsonNode profile) => profile.ToJsonString(Readable);

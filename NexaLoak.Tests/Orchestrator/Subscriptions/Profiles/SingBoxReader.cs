@@ -75,7 +75,12 @@ internal static class SingBoxReader
         string[] resolvers = [.. Objects(dns["servers"]).Select(server => (string)server["tag"]!)];
         foreach (JsonObject server in Objects(dns["servers"]))
         {
-            Fields(server, (string)server["type"]! == "local" ? ["type", "tag", "prefer_go"] : ["type", "tag", "server", "server_port", "path", "detour", "domain_resolver"]);
+            Fields(server, (string)server["type"]! switch
+            {
+                "local" => ["type", "tag", "prefer_go"],
+                "fakeip" => ["type", "tag", "inet4_range", "inet6_range"],
+                _ => ["type", "tag", "server", "server_port", "path", "detour", "domain_resolver"],
+            });
             Assert.That((string?)server["detour"] ?? tags[0], Is.AnyOf(tags));
         }
 
@@ -86,7 +91,7 @@ internal static class SingBoxReader
         Assert.That((string)route["final"]!, Is.AnyOf(tags));
         foreach (JsonObject rule in Objects(route["rules"]))
         {
-            Fields(rule, "protocol", "ip_is_private", "domain_suffix", "ip_cidr", "action", "outbound");
+            Fields(rule, "port", "ip_is_private", "domain_suffix", "ip_cidr", "action", "outbound", "no_drop", "server", "strategy");
             Assert.That((string?)rule["outbound"] ?? tags[0], Is.AnyOf(tags));
             Assert.That((string?)rule["action"] ?? "route", Is.AnyOf("route", "sniff", "hijack-dns", "reject", "resolve"));
         }

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -136,7 +137,7 @@ internal sealed class SpeedTester(
 
     private static string Configuration(ClientServer way, Engine engine, int port)
     {
-        JsonObject root = XrayProfile.Configure(way.Title, [way], DirectSites.None);
+        JsonObject root = XrayProfile.Configure(new FailoverGroup(way.Title, [way]), DirectSites.None, ClientCore.Xray);
         root["inbounds"] = new JsonArray(new JsonObject { ["listen"] = "127.0.0.1", ["port"] = port, ["protocol"] = "socks", ["settings"] = new JsonObject { ["udp"] = false } });
 
         // The server is known by its address, and nothing of worth is sent. Newer versions of Xray don't know the key.

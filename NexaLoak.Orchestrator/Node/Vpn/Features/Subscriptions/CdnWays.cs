@@ -31,7 +31,8 @@ internal static class CdnWays
                 .DistinctBy(way => (way.Protocol, way.Network, way.Path, way.Port))
                 .Select(way => way with
                 {
-                    Title = $"CDN {way.Network}", Host = name, ServerName = name, RequestHost = name, Fingerprint = "chrome", Country = "",
+                    Title = $"CDN {way.Network}", Host = name, ServerName = name, RequestHost = name, Fingerprint = "chrome",
+                    Location = "CDN",
                 }),
         ];
         return servers.Any(server => server.Obstacle is ReachClass.Ok or ReachClass.Unknown) ? [.. direct, .. through] : [.. through, .. direct];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features.Users;
@@ -13,22 +14,24 @@ internal static partial class ClashProfile
 {
     /// <summary>The profile. YAML lacks one thing that JSON has: a sign in two halves, as flags are written.</summary>
     public static string Write(
-        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical) => Halves().Replace(
-        Of(ProfilePlan.For(ClientCore.Clash, servers, direct, mode), mode).ToJsonString(ReadableJson.Options),
+        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, ClientCore? core = null,
+        bool hasLocalProxy = true) => Halves().Replace(
+        Of(ProfilePlan.For(core ?? ClientCore.Clash, servers, direct, mode), mode, core == ClientCore.Stash)
+            .With("mixed-port", hasLocalProxy ? 7890 : null).ToJsonString(ReadableJson.Options),
         halves => string.Concat(halves.Groups[1].Captures.Concat(halves.Groups[2].Captures).Select(half => (char)ushort.Parse(half.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture))));
 
-    private static JsonObject Of(ProfilePlan plan, FailoverMode mode) => new()
+    private static JsonObject Of(ProfilePlan plan, FailoverMode mode, bool isStash) => new()
     {
-        ["mixed-port"] = 7890,
         ["mode"] = "rule",
-        ["dns"] = Dns(plan.Direct),
-        ["proxies"] = new JsonArray([.. plan.Servers.Select(Describe)]),
+        ["ipv6"] = true,
+        ["dns"] = isStash ? StashDns(plan) : Dns(plan.Direct),
+        ["proxies"] = new JsonArray([.. plan.Servers.Select(Describe).Select(proxy => isStash ? ForStash(proxy) : proxy)]),
         ["proxy-groups"] = new JsonArray(
         [
             new JsonObject
             {
                 ["name"] = ProfilePlan.Selector, ["type"] = "select",
-                ["proxies"] = plan.Groups.Select(group => group.Name).Concat(plan.Servers.Select(server => server.Title)).ToJson(),
+                ["proxies"] = plan.Groups.Select(group => group.Name).ToJson(),
             },
             .. plan.Groups.Select(group => Failover(group.Name, group.Members, mode)),
         ]),
@@ -42,28 +45,51 @@ internal static partial class ClashProfile
     private static string NetworkRule(string network) => $"{(network.Contains(':') ? "IP-CIDR6" : "IP-CIDR")},{network},DIRECT";
 
     // Rules for networks, and UDP, make the app resolve names itself. Only servers and direct sites may go to the provider's resolver.
+    // With placeholder addresses, the machine that connects to a site chooses between IPv4 and IPv6.
     private static JsonObject Dns(DirectSites direct) => new()
     {
         ["enable"] = true,
+        ["ipv6"] = true,
+        ["enhanced-mode"] = "fake-ip",
+        ["fake-ip-filter"] = ProfilePlan.LocalDomains.Select(domain => $"+.{domain}").ToJson(),
         ["nameserver"] = new JsonArray($"https://1.1.1.1/dns-query#{ProfilePlan.Selector}"),
-        ["nameserver-policy"] = new JsonObject(direct.Domains.Select(domain => KeyValuePair.Create($"+.{domain}", (JsonNode?)"system"))),
+        ["nameserver-policy"] = AskSystem(direct.Domains),
         ["proxy-server-nameserver"] = new JsonArray("system"),
         ["direct-nameserver"] = new JsonArray("system"),
     };
 
-    // The interval is in seconds, the timeout and the tolerance in milliseconds. A lazy group probes only while it is in use, and failed
-    // connections make it probe at once. The type fallback takes the first member that works, and reserves are last.
-    private static JsonObject Failover(string name, IReadOnlyList<ClientServer> members, FailoverMode mode)
+    // Stash has no resolver for servers, and sends queries through the tunnel only by its rules.
+    private static JsonObject StashDns(ProfilePlan plan) => new()
     {
-        bool hasReserves = members.Any(member => member.IsReserve);
-        return new JsonObject
+        ["follow-rule"] = true,
+        ["nameserver"] = new JsonArray("https://1.1.1.1/dns-query"),
+        ["nameserver-policy"] = AskSystem(
+            plan.Direct.Domains.Union(plan.Servers.Select(server => server.Host).Where(host => !IPAddress.TryParse(host, out _)))),
+    };
+
+    private static JsonObject AskSystem(IEnumerable<string> domains) =>
+        new(domains.Select(domain => KeyValuePair.Create($"+.{domain}", (JsonNode?)"system")));
+
+    // Stash has its own names for these settings, and takes the probe's URL from each proxy.
+    private static JsonObject ForStash(JsonObject proxy)
+    {
+        if (proxy.Text("type") == "hysteria2")
         {
-            ["name"] = name, ["type"] = hasReserves ? "fallback" : "url-test",
-            ["proxies"] = members.Select(server => server.Title).ToJson(),
-            ["url"] = ProfilePlan.ProbeUrl, ["interval"] = mode == FailoverMode.Fast ? 8 : 40, ["timeout"] = 5_000,
-            ["max-failed-times"] = 2, ["lazy"] = true,
-        }.With("tolerance", hasReserves ? null : JsonValue.Create(50));
+            proxy["auth"] = proxy.Text("password");
+            proxy.Remove("password");
+        }
+
+        return proxy.With("sni", proxy.Text("servername") ?? "").With("benchmark-url", ProfilePlan.ProbeUrl);
     }
+
+    // The interval is in seconds, and the timeout in milliseconds. A lazy group probes only while it is in use, and failed connections
+    // make it probe at once. The type fallback takes the first member that works.
+    private static JsonObject Failover(string name, IReadOnlyList<ClientServer> members, FailoverMode mode) => new()
+    {
+        ["name"] = name, ["type"] = "fallback", ["proxies"] = members.Select(server => server.Title).ToJson(),
+        ["url"] = ProfilePlan.ProbeUrl, ["interval"] = mode == FailoverMode.Fast ? 8 : 40, ["timeout"] = 5_000,
+        ["max-failed-times"] = 2, ["lazy"] = true, ["hidden"] = true,
+    };
 
     private static JsonObject Describe(ClientServer server)
     {

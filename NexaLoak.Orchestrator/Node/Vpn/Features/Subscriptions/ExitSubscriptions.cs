@@ -27,8 +27,8 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
     public async Task<Subscription?> FindAsync(SubscriptionQuery query, CancellationToken cancellationToken)
     {
         // The network is not part of the key: a phone changes networks, and any order of the servers is better than none.
-        SubscriptionForm? form = SubscriptionForms.For(query);
-        string variant = form is SubscriptionForm.Page ? $"{query.Language}/{ClientSystem.Of(query.Agent)?.Name}" : "";
+        SubscriptionFormat? form = SubscriptionForms.For(query);
+        string variant = form?.Form is SubscriptionForm.Page ? $"{query.Language}/{ClientSystem.Of(query.Agent)?.Name}" : "";
         string key = $"{query.Token}/{form}/{variant}";
         string origin = $"{query.Host}/{query.Network}/{query.Country}/{query.MayNeedIpv6}";
 

@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// </summary>
 internal sealed class GroupMembers
 {
-    /// <summary>The most members. sing-box and Clash probe ten at a time, so an eleventh would wait for a timeout.</summary>
+    /// <summary>The most paths in a group. sing-box and Clash probe ten members at a time.</summary>
     public const int Max = 10;
 
     private const int MaxByName = 2;
@@ -19,7 +19,7 @@ internal sealed class GroupMembers
     private GroupMembers(IEnumerable<ClientServer> servers, int room) =>
         (_candidates, _room) = ([.. servers.Select(server => new Candidate(server, EntryPath.Of(server).Rules()))], room);
 
-    /// <summary>The members: ordinary ones that share the least first, then those by name, then reserves. A pure function.</summary>
+    /// <summary>The members: ordinary ones in the fleet's order, then those by name, then reserves. A pure function.</summary>
     /// <param name="servers">The entries, the best first. Of those with the same path, only the first counts.</param>
     /// <param name="ordinary">How many ordinary entries by address to take, even if fewer would survive the same blocks.</param>
     public static IReadOnlyList<ClientServer> Choose(IReadOnlyList<ClientServer> servers, int ordinary)
@@ -46,19 +46,18 @@ internal sealed class GroupMembers
             .Where(server => server is { IsByName: true, IsReserve: true })
             .OrderBy(server => server.ServerName == server.Host && server.SalamanderPassword.Length == 0)
             .Take(Math.Min(1, group._room - group._chosen.Count));
-        return
-        [
-            .. group._chosen.Select(one => one.Server).Where(server => !server.IsReserve),
-            .. byName,
-            .. group._candidates.Where(one => one.Server.IsReserve && group._chosen.Contains(one)).Select(one => one.Server),
-            .. reserveByName,
-        ];
+        ClientServer[] chosen = [.. group._candidates.Where(group._chosen.Contains).Select(one => one.Server)];
+        ClientServer[] first = [.. chosen.Where(server => !server.IsReserve)];
+
+        // A censor can recognize Vision by its traffic, and leave other transports on the same path alone.
+        IEnumerable<ClientServer> withoutVision = servers
+            .Where(server => server is { Flow: "", IsReserve: false, IsByName: false })
+            .Take(first.All(server => server.Flow.Length > 0) ? 1 : 0);
+        return [.. first, .. withoutVision, .. byName, .. chosen.Where(server => server.IsReserve), .. reserveByName];
     }
 
     private static (string, string, string, string) KindOf(ClientServer server) =>
         (server.Protocol, server.Network, server.Security, server.ServerName);
-
-    private static bool IsIpv6(Candidate one) => one.Server.Host.Contains(':', StringComparison.Ordinal);
 
     private void Fill(int ordinary)
     {
@@ -80,8 +79,8 @@ internal sealed class GroupMembers
             Cover(one => !one.Rules.Contains(rule));
         }
 
-        Cover(IsIpv6);
-        Cover(one => !IsIpv6(one));
+        Cover(one => one.Server.IsIpv6);
+        Cover(one => !one.Server.IsIpv6);
         foreach (string rule in first)
         {
             foreach (string other in _chosen.Find(one => !one.Rules.Contains(rule))?.Rules ?? [])

@@ -17,8 +17,7 @@ internal static class NameEntries
     private static IEnumerable<ClientServer> CommonAt(IReadOnlyList<ClientServer[]> servers, string name, IReadOnlyList<string> names) =>
         servers
             .Select(entries => At(entries, name, names))
-            .Aggregate((common, other) => [.. common.IntersectBy(other.Select(Comparable), Comparable)])
-            .Select((entry, index) => entry with { Title = index == 0 ? name : $"{name} ({index + 1})" });
+            .Aggregate((common, other) => [.. common.IntersectBy(other.Select(Comparable), Comparable)]);
 
     private static IEnumerable<ClientServer> At(ClientServer[] entries, string name, IReadOnlyList<string> names) =>
         entries
@@ -26,8 +25,9 @@ internal static class NameEntries
             .Select(entry =>
                 entry with
                 {
-                    Title = "",
-                    Country = "",
+                    Title = name,
+                    Location = "",
+                    ReachesIpv6 = false,
                     Host = name,
                     IsByName = true,
                     ServerName =

@@ -10,6 +10,7 @@ internal static class NoticeEntry
         new()
         {
             Title = message,
+            Location = message,
             Protocol = "vless",
             Host = "127.0.0.1",
             Port = 1,

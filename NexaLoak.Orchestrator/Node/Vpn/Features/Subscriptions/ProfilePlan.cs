@@ -1,4 +1,3 @@
-using System.Globalization;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -6,16 +5,11 @@ using NexaLoak.Orchestrator.Features.Vpn.Documents;
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>What a client profile contains, whatever its format.</summary>
-/// <param name="Servers">The entries that the app can use, with unique titles. Reserves are last. Never empty.</param>
-/// <param name="Groups">The failover groups: first <see cref="Auto"/>, then one for each country if there are several.</param>
+/// <param name="Groups">First <see cref="Auto"/>, then one for each location. All names and members' titles are unique.</param>
 /// <param name="Direct">The operator's list, and the names of local networks.</param>
-internal sealed record ProfilePlan(
-    IReadOnlyList<ClientServer> Servers,
-    IReadOnlyList<(string Name, IReadOnlyList<ClientServer> Members)> Groups,
-    DirectSites Direct
-)
+internal sealed record ProfilePlan(IReadOnlyList<FailoverGroup> Groups, DirectSites Direct)
 {
-    /// <summary>The group that chooses among all countries.</summary>
+    /// <summary>The group that chooses among all locations.</summary>
     public const string Auto = "auto";
 
     /// <summary>The group in which the user chooses.</summary>
@@ -28,11 +22,31 @@ internal sealed record ProfilePlan(
     private const int FastOrdinaryMembers = 4;
     private const int OrdinaryMembers = 3;
 
-    private static readonly string[] LocalDomains = ["localhost", "local", "lan", "home.arpa"];
+    // Ours, and those that are built into Clash.
+    private static readonly string[] ReservedTitles =
+    [
+        Auto,
+        Selector,
+        "direct",
+        "DIRECT",
+        "REJECT",
+        "REJECT-DROP",
+        "PASS",
+        "PASS-RULE",
+        "COMPATIBLE",
+        "GLOBAL",
+        "default",
+    ];
+
+    /// <summary>The names of local networks.</summary>
+    public static IReadOnlyList<string> LocalDomains { get; } = ["localhost", "local", "lan", "home.arpa"];
 
     /// <summary>The networks that are never sent through the VPN.</summary>
     public static IReadOnlyList<string> PrivateNetworks { get; } =
     ["10.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7", "fe80::/10"];
+
+    /// <summary>The members of all groups.</summary>
+    public IEnumerable<ClientServer> Servers => Groups.SelectMany(group => group.Members).DistinctBy(member => member.Title);
 
     /// <summary>The plan for a core. A pure function.</summary>
     /// <param name="core">The core.</param>
@@ -41,54 +55,38 @@ internal sealed record ProfilePlan(
     /// <param name="mode">How often apps probe.</param>
     public static ProfilePlan For(ClientCore core, IEnumerable<ClientServer> servers, DirectSites direct, FailoverMode mode)
     {
-        HashSet<string> titles = new(StringComparer.Ordinal) { Auto, Selector, "direct", "DIRECT", "REJECT", "GLOBAL" };
-        string remedy = core == ClientCore.Xray ? "Use the links" : "Use an app with Xray";
-        ClientServer[] usable =
-        [
-            .. servers
-                .Where(core.CanUse)
-                .OrderBy(server => server.IsReserve)
-                .DefaultIfEmpty(NoticeEntry.Of($"No server supports this app. {remedy}"))
-                .Select(server => server with { Title = Unique(server.Title) }),
-        ];
-        IGrouping<string, ClientServer>[] countries =
-        [
-            .. usable.Where(server => server.Country.Length > 0).GroupBy(server => server.Country).OrderBy(country => country.Key),
-        ];
+        ClientServer[] usable = [.. servers.Where(core.CanUse).OrderBy(server => server.IsReserve)];
+        if (usable.Length == 0)
+        {
+            usable = [NoticeEntry.Of($"No server supports this app. {(core.IsXray ? "Use the links" : "Use an app with Xray")}")];
+        }
+
+        var titles = new UniqueTitles(ReservedTitles);
+        (string Location, string Name)[] locations = [.. Locations.In(usable).Select(one => (one, titles.Add(one)))];
+        Dictionary<ClientServer, ClientServer> named = [];
+        Dictionary<ClientServer, ClientServer> copies = [];
         return new ProfilePlan(
-            usable,
-            [
-                (Auto, Members(usable)),
-                .. countries.Where(_ => countries.Length > 1).Select(one => (Unique($"{Auto} {one.Key}"), Members([.. one]))),
-            ],
+            [Group(Auto, usable), .. locations.Select(one => Group(one.Name, [.. usable.Where(entry => entry.Location == one.Location)]))],
             direct with
             {
                 Domains = [.. LocalDomains.Union(direct.Domains)],
             }
         );
 
-        IReadOnlyList<ClientServer> Members(ClientServer[] entries) =>
-            mode == FailoverMode.Fast
-                ? GroupMembers.Choose(entries, FastOrdinaryMembers)
-                : GroupMembers.Choose(core == ClientCore.Xray ? CheapestFirst(entries) : entries, OrdinaryMembers);
-
-        string Unique(string title)
+        FailoverGroup Group(string name, ClientServer[] entries)
         {
-            string candidate = title;
-            for (int number = 2; !titles.Add(candidate); number++)
-            {
-                candidate = string.Create(CultureInfo.InvariantCulture, $"{title} #{number}");
-            }
+            IReadOnlyList<ClientServer> chosen = GroupMembers.Choose(
+                entries,
+                mode == FailoverMode.Fast ? FastOrdinaryMembers : OrdinaryMembers
+            );
 
-            return candidate;
+            // sing-box and Clash leave a member after one failed probe. With a copy next in line, the user stays on the same server.
+            ClientServer first = Name(chosen[0], named);
+            ClientServer[] copy = core.IsXray || chosen.Count == 1 ? [] : [Name(chosen[0], copies)];
+            return new FailoverGroup(name, [first, .. copy, .. chosen.Skip(1).Select(member => Name(member, named))]);
         }
-    }
 
-    // Only within a path, so that the order of the servers stays. Entries by name are not probed all the time, and keep their transport.
-    private static ClientServer[] CheapestFirst(ClientServer[] servers) =>
-        [
-            .. servers
-                .GroupBy(EntryPath.Of)
-                .SelectMany(path => path.OrderByDescending(one => !one.IsByName && XrayFailover.IsMultiplexed(one))),
-        ];
+        ClientServer Name(ClientServer member, Dictionary<ClientServer, ClientServer> known) =>
+            known.GetValueOrDefault(member) ?? (known[member] = member with { Title = titles.Add(member.Title) });
+    }
 }

@@ -18,9 +18,19 @@ internal static class ServerOrder
     private const int Last = 4;
 
     /// <summary>The servers for a user who asks from a network.</summary>
-    public static IReadOnlyList<OrderedServer> For(FleetData fleet, FleetUser user, string network, string country, long nowUnixMs)
+    /// <remarks>
+    /// An app with <paramref name="hasFailover"/> moves to the first server at each update. Its order therefore ignores what changes while
+    /// all servers work: the strategy's measurements, and whether other users of the network happen to use a server.
+    /// </remarks>
+    public static IReadOnlyList<OrderedServer> For(
+        FleetData fleet, FleetUser user, string network, string country, long nowUnixMs, bool hasFailover = false)
     {
-        OrderedServer[] all = [.. Chooser.Rank(fleet, fleet.Nodes.Values, fleet.Pools.StrategyOf(""), user.Number, nowUnixMs).Select(node => OrderedServer.Find(fleet, node, network, country))];
+        Strategy strategy = hasFailover ? Strategy.Unspecified : fleet.Pools.StrategyOf("");
+        OrderedServer[] all =
+        [
+            .. Chooser.Rank(fleet, fleet.Nodes.Values, strategy, user.Number, nowUnixMs)
+                .Select(node => OrderedServer.Find(fleet, node, network, country)),
+        ];
 
         // Beside an entry server, all others can be banned. Their IPv6 and CDN entries may still work.
         bool keepsBanned = !fleet.Containment.IsOn && !all.Any(server => fleet.Server(server.Node).Serves);
@@ -40,6 +50,7 @@ internal static class ServerOrder
             .. (serving.Length > 0 ? serving : all).OrderBy(server =>
                 fleet.Server(server.Node).Role == ServerRole.Entry
                     ? RankOfEntry(server, country)
+                    : hasFailover && !keepsBanned && server is { Obstacle: ReachClass.Unknown, Relays: [] } ? Rank(ReachClass.Ok)
                     : Rank(server.Relays.Count > 0 ? ReachClass.Unknown : server.Obstacle))
                 .ThenByDescending(server => Disclosure.IsPrivate(fleet, server.Node)),
         ];

@@ -47,19 +47,20 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
             _templates[(node.Name, user.Groups)] = template;
         }
 
+        bool hasIpv6 = fleet.Ipv6.ContainsKey(node.Name);
         bool isPrivate = Disclosure.IsPrivate(fleet, node);
         return
         [
             .. template
                 .Entries.Where(entry => !isPrivate || entry.Protocol != HysteriaInbounds.Protocol)
                 .Where(entry => !entry.IsClosedOn(fleet.PathsOf(node.Name)))
-                .Select(entry => entry.With(user.LinkSettings) with { Id = user.CredentialFor(entry.Protocol) }),
+                .Select(entry => entry.With(user.LinkSettings) with { Id = user.CredentialFor(entry.Protocol), ReachesIpv6 = hasIpv6 }),
         ];
     }
 
     private ClientServer[] Derive(VpnDocument config, FleetData fleet, FleetNode node, FleetUser user)
     {
-        // Apps remember a choice by the title, so it says nothing that changes.
+        // The route assign returns this title. Subscriptions show the location instead.
         string country = node.Profile.Country.ToUpperInvariant();
         string title = (fleet.Server(node).Role == ServerRole.Entry ? "via " : "") + $"{country} {node.Name}".Trim();
         IReadOnlyList<string> names = config.NamesOr(domain);
@@ -75,14 +76,15 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
             configurator.EngineOf(node.Name, fleet)
         );
 
-        // An entry server forwards one TCP port, and its users exit in other countries.
+        // An entry server forwards one TCP port.
+        string location = Locations.Of(node, fleet.Server(node).Role == ServerRole.Entry);
         return
         [
             .. entries
                 .Where(entry =>
                     fleet.Server(node).RunsEngine || (entry.Port == node.ServicePort && !entry.IsDatagram && !entry.HasFixedHost)
                 )
-                .Select(entry => entry with { Id = "", Country = fleet.Server(node).Role == ServerRole.Entry ? "" : country }),
+                .Select(entry => entry with { Id = "", Location = location }),
         ];
     }
 

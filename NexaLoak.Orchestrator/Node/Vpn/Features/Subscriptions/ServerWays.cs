@@ -21,11 +21,11 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
             servers.SelectMany(server =>
                 Into(fleet, server, _templates.For(fleet, server.Node, user), fleet.Ipv6.GetValueOrDefault(server.Node.Name)));
 
-        // An address that the operator has set may be the same for all servers, and then has no country.
+        // An address that the operator has set may be the same for all servers, and then has no location.
         return
         [
             .. all.GroupBy(way => way.HasFixedHost ? ClientLinks.Of(way with { Title = "" }) : new object())
-                .Select(same => same.DistinctBy(way => way.Country).Count() > 1 ? same.First() with { Country = "" } : same.First()),
+                .Select(same => same.DistinctBy(way => way.Location).Count() > 1 ? same.First() with { Location = "" } : same.First()),
         ];
     }
 
@@ -36,7 +36,7 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
         where address is not null && (server.Obstacle != ReachClass.Dark || server.Relays.Count > 0)
         from entry in _templates.For(fleet, server.Node, user)
         where !entry.HasFixedHost
-        select entry with { Host = address, Title = $"{entry.Title} IPv6" };
+        select entry with { Host = address };
 
     /// <summary>The entries for the fleet's names.</summary>
     public IEnumerable<ClientServer> ByName(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user) =>

@@ -9,31 +9,24 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Writes a profile for sing-box 1.12 or later: all traffic goes through a server that answers.</summary>
 internal static class SingBoxProfile
 {
-    private const string Direct = "direct";
-
     // In milliseconds: more than a probe can take, and with it less than 16 bits.
     private const int AnyDelay = 30_000;
+
+    // From this version on, the TLS handshake timeout of 15 s can be shortened. Earlier ones refuse the option.
+    private static readonly Version HandshakeTimeoutSince = new(1, 14);
 
     /// <summary>The profile.</summary>
     /// <param name="servers">All entries, the best first.</param>
     /// <param name="direct">The operator's list.</param>
-    /// <param name="hasHandshakeTimeout">Whether to shorten the TLS handshake timeout from 15 s to 5 s. This needs sing-box 1.14.</param>
     /// <param name="mode">How often the app probes.</param>
+    /// <param name="version">The version of the app's core, if it is known.</param>
     public static JsonObject Of(
-        IReadOnlyList<ClientServer> servers, DirectSites direct, bool hasHandshakeTimeout = false,
-        FailoverMode mode = FailoverMode.Economical)
+        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, Version? version = null)
     {
         ProfilePlan plan = ProfilePlan.For(ClientCore.SingBox, servers, direct, mode);
         return new JsonObject
         {
-            ["dns"] = new JsonObject
-            {
-                ["servers"] = new JsonArray(
-                    new JsonObject { ["type"] = "https", ["tag"] = "remote", ["server"] = "1.1.1.1", ["detour"] = ProfilePlan.Selector },
-                    new JsonObject { ["type"] = "local", ["tag"] = "local" }),
-                ["rules"] = new JsonArray(new JsonObject { ["domain_suffix"] = plan.Direct.Domains.ToJson(), ["server"] = "local" }),
-                ["final"] = "remote",
-            },
+            ["dns"] = SingBoxRouting.Dns(plan),
             ["inbounds"] = new JsonArray(new JsonObject
             {
                 ["type"] = "tun", ["address"] = new JsonArray("172.19.0.1/30", "fdfe:dcba:9876::1/126"), ["auto_route"] = true, ["strict_route"] = true,
@@ -43,23 +36,16 @@ internal static class SingBoxProfile
                 new JsonObject
                 {
                     ["type"] = "selector", ["tag"] = ProfilePlan.Selector, ["interrupt_exist_connections"] = true,
-                    ["outbounds"] = plan.Groups.Select(group => group.Name).Concat(plan.Servers.Select(server => server.Title)).ToJson(),
+                    ["outbounds"] = plan.Groups.Select(group => group.Name).ToJson(),
                 },
                 .. plan.Groups.Select(group => Failover(group.Name, group.Members, mode)),
-                .. plan.Servers.Select(server => Describe(server, hasHandshakeTimeout)),
-                new JsonObject { ["type"] = "direct", ["tag"] = Direct },
+                .. plan.Servers.Select(server => Describe(server, version >= HandshakeTimeoutSince)),
+                new JsonObject { ["type"] = "direct", ["tag"] = SingBoxRouting.Direct },
             ]),
-            ["route"] = new JsonObject
-            {
-                ["rules"] = new JsonArray(
-                    new JsonObject { ["action"] = "sniff" }, new JsonObject { ["protocol"] = "dns", ["action"] = "hijack-dns" },
-                    new JsonObject { ["ip_is_private"] = true, ["outbound"] = Direct },
-                    new JsonObject { ["outbound"] = Direct }
-                        .With("domain_suffix", plan.Direct.Domains).With("ip_cidr", plan.Direct.Networks)),
-                ["final"] = ProfilePlan.Selector,
-                ["auto_detect_interface"] = true,
-                ["default_domain_resolver"] = "local",
-            },
+            ["route"] = SingBoxRouting.Route(plan),
+
+            // The apps always have a cache file. Programs that keep a placeholder address then survive a restart of the tunnel.
+            ["experimental"] = new JsonObject { ["cache_file"] = new JsonObject { ["store_fakeip"] = true } },
         };
     }
 
@@ -68,14 +54,14 @@ internal static class SingBoxProfile
     private static JsonObject Failover(string name, IReadOnlyList<ClientServer> members, FailoverMode mode)
     {
         (string interval, string idle) = mode == FailoverMode.Fast ? ("4s", "2m") : ("20s", "1m");
-        var group = new JsonObject
+        return new JsonObject
         {
             ["type"] = "urltest", ["tag"] = name, ["outbounds"] = members.Select(server => server.Title).ToJson(),
             ["url"] = ProfilePlan.ProbeUrl, ["interval"] = interval, ["idle_timeout"] = idle,
-        };
 
-        // sing-box has no priorities. If no delay is a reason to change, it takes the first member that works, and reserves are last.
-        return group.With("tolerance", members.Any(member => member.IsReserve) ? JsonValue.Create(AnyDelay) : null);
+            // sing-box has no priorities. If no delay is a reason to change, it takes the first member that works.
+            ["tolerance"] = AnyDelay,
+        };
     }
 
     private static JsonObject Describe(ClientServer server, bool hasHandshakeTimeout)

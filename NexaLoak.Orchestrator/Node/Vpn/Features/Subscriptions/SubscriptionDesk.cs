@@ -51,18 +51,21 @@ internal sealed class SubscriptionDesk(
             : null;
     }
 
-    private Subscription Write(FleetData fleet, FleetUser user, SubscriptionQuery query, SubscriptionForm form, long now)
+    private Subscription Write(FleetData fleet, FleetUser user, SubscriptionQuery query, SubscriptionFormat format, long now)
     {
+        SubscriptionForm form = format.Form;
+        bool hasFailover = form is SubscriptionForm.Xray or SubscriptionForm.SingBox or SubscriptionForm.Clash;
         ParsedConfig config = ConfigOf(fleet);
         (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, now);
-        IReadOnlyList<OrderedServer> order = ServerOrder.For(fleet, user, query.Network, query.Country, now);
+        IReadOnlyList<OrderedServer> order = ServerOrder.For(fleet, user, query.Network, query.Country, now, hasFailover);
         IReadOnlyList<ClientServer> direct =
         [
             .. ways.Into(order, fleet, user),
             .. query.MayNeedIpv6 ? ways.OverIpv6(order, fleet, user) : [],
             .. fleet.Containment.IsOn ? [] : ways.ByName(order, fleet, user),
         ];
-        IReadOnlyList<ClientServer> all = CdnWays.Add(direct, order, fleet.Names.Proxied);
+        IReadOnlyList<ClientServer> all =
+            [.. CdnWays.Add(direct, order, fleet.Names.Proxied).Select(entry => entry with { Title = Locations.TitleOf(entry) })];
         bool hasAccess = user.IsServed(now) && all.Count > 0;
         string WhyNot() => !user.IsServed(now) ? StateOf(user, fleet.Traffic, now)
             : fleet.Containment.IsOn && order.Count == 0 ? Waiting
@@ -78,23 +81,24 @@ internal sealed class SubscriptionDesk(
         (string type, string body) = form switch
         {
             SubscriptionForm.Page => ("text/html; charset=utf-8", UserPage.Of(
-                new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, all, user, up + down, now)
+                new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, UniqueTitles.For(all), user, up + down, now)
                 {
                     System = ClientSystem.Of(query.Agent),
                     RecommendedApp = fleet.Branding.App,
                 },
                 query.Language)),
             SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),
-            SubscriptionForm.SingBox or SubscriptionForm.SingBoxWithTimeout => (
+            SubscriptionForm.SingBox => (
                 "application/json; charset=utf-8",
-                SingBoxProfile.Of(servers, config.Direct, form == SubscriptionForm.SingBoxWithTimeout, config.Failover)
-                    .ToJsonString(Readable)),
-            SubscriptionForm.Clash => ("text/yaml; charset=utf-8", ClashProfile.Write(servers, config.Direct, config.Failover)),
+                SingBoxProfile.Of(servers, config.Direct, config.Failover, format.Core?.Version).ToJsonString(Readable)),
+            SubscriptionForm.Clash => (
+                "text/yaml; charset=utf-8",
+                ClashProfile.Write(servers, config.Direct, config.Failover, format.Core, format.NeedsLocalProxy)),
+
+            // Indentation would double its size.
             SubscriptionForm.Xray => (
-                "application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct, config.Failover).ToJsonString(Readable)),
-            SubscriptionForm.SingBoxLinks => ("text/plain; charset=utf-8", LinkList.ForSingBox(servers)),
-            SubscriptionForm.AnyCoreLinks => ("text/plain; charset=utf-8", LinkList.ForAnyCore(servers)),
-            _ => ("text/plain; charset=utf-8", LinkList.Of(servers)),
+                "application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct, config.Failover, format.Core).ToJsonString()),
+            _ => ("text/plain; charset=utf-8", LinkList.Of(servers, format.Core)),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
         var headers = new Dictionary<string, string>
@@ -104,6 +108,10 @@ internal sealed class SubscriptionDesk(
             ["subscription-userinfo"] = string.Create(CultureInfo.InvariantCulture, $"upload={up}; download={down}; total={user.QuotaBytes}; expire={user.ExpiresUnixMs / 1_000}"),
             ["profile-web-page-url"] = address,
             ["cache-control"] = "no-store",
+
+            // Happ then gives its local proxies a password. Any program on the phone could otherwise find the server through them.
+            ["socks-auth-mode"] = "auto",
+            ["http-auth-mode"] = "auto",
         };
         if (fleet.Branding.SupportUrl.Length > 0)
         {

@@ -18,15 +18,6 @@ internal enum SubscriptionForm
     /// <summary>A page for people.</summary>
     Page,
 
-    /// <summary>A profile for sing-box 1.14 or later. Earlier versions refuse its TLS handshake timeout.</summary>
-    SingBoxWithTimeout,
-
     /// <summary>A dynamic access key for Outline.</summary>
     Outline,
-
-    /// <summary>Links for an app that is based on sing-box.</summary>
-    SingBoxLinks,
-
-    /// <summary>Links for a known app that is based on neither Xray nor sing-box.</summary>
-    AnyCoreLinks,
 }

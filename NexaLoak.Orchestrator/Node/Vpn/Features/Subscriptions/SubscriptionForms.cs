@@ -9,35 +9,40 @@ internal static partial class SubscriptionForms
 {
     /// <summary>The form that the path names, or else the best one for the app.</summary>
     /// <returns><c>null</c> if the path names an unknown form.</returns>
-    public static SubscriptionForm? For(SubscriptionQuery query) => query.Form.ToLowerInvariant().Replace('_', '-') switch
+    public static SubscriptionFormat? For(SubscriptionQuery query)
     {
-        "links" or "links-base64" or "v2ray" => LinksFor(query.Agent),
-        "sing-box" or "singbox" or "singbox-legacy" => SingBoxFor(query.Agent),
-        "clash" or "clash-meta" or "mihomo" or "stash" => SubscriptionForm.Clash,
-        "xray" or "v2ray-json" or "json" => SubscriptionForm.Xray,
-        "outline" => SubscriptionForm.Outline,
-        "" => query.Accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) ? SubscriptionForm.Page : BestFor(query.Agent),
-        _ => null,
-    };
+        ClientApp? app = ClientApps.Find(query.Agent);
+        Version? version = UserAgent.Parse(query.Agent).Version;
+        ClientCore? core = app is null ? ClientCore.Xray : app.CoreFor(version);
+        string name = query.Form.ToLowerInvariant().Replace('_', '-');
+        SubscriptionForm? form = name switch
+        {
+            "links" or "links-base64" or "v2ray" => SubscriptionForm.Links,
+            "sing-box" or "singbox" or "singbox-legacy" => SubscriptionForm.SingBox,
+            "clash" or "clash-meta" or "mihomo" or "stash" => SubscriptionForm.Clash,
+            "xray" or "v2ray-json" or "json" => SubscriptionForm.Xray,
+            "outline" => SubscriptionForm.Outline,
+            "" when query.Accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) => SubscriptionForm.Page,
+            "" => app?.FormFor(version) ?? SubscriptionForm.Links,
+            _ => null,
+        };
+        return form switch
+        {
+            null => null,
+            SubscriptionForm.Links => new(form.Value, core),
+            SubscriptionForm.Xray => new(form.Value, core is { IsXray: true } ? core : ClientCore.Xray),
+            SubscriptionForm.SingBox => new(form.Value, ClientCore.SingBox with { Version = SingBoxVersion(query.Agent) }),
+            SubscriptionForm.Clash when core == ClientCore.Stash || (name == "stash" && app is null) =>
+                new(form.Value, ClientCore.Stash),
+            SubscriptionForm.Clash => new(form.Value, ClientCore.Clash, app?.NeedsLocalProxy ?? true),
+            _ => new(form.Value, Core: null),
+        };
+    }
 
-    private static SubscriptionForm BestFor(string agent) => ClientApps.Find(agent)?.FormFor(UserAgent.Parse(agent).Version) switch
-    {
-        null or SubscriptionForm.Links => LinksFor(agent),
-        SubscriptionForm.SingBox => SingBoxFor(agent),
-        { } form => form,
-    };
+    // Only the official apps report the version of their own core. A prerelease may lack an option of that version.
+    private static Version? SingBoxVersion(string agent) =>
+        OfficialSingBox().Match(agent) is { Success: true } match ? Version.Parse(match.Groups[1].ValueSpan) : null;
 
-    private static SubscriptionForm LinksFor(string agent) =>
-        ClientApps.Find(agent) is not { } app || app.Core == ClientCore.Xray ? SubscriptionForm.Links
-        : app.Core == ClientCore.SingBox ? SubscriptionForm.SingBoxLinks
-        : SubscriptionForm.AnyCoreLinks;
-
-    // Only the official apps report the version of their own core. A prerelease may lack the option.
-    private static SubscriptionForm SingBoxFor(string agent) =>
-        OfficialSingBox().Match(agent) is { Success: true } match && Version.Parse(match.Groups[1].ValueSpan) >= new Version(1, 14)
-            ? SubscriptionForm.SingBoxWithTimeout
-            : SubscriptionForm.SingBox;
-
-    [GeneratedRegex(@"\ASF[AIMT]/[^;]*; sing-box ([0-9]{1,4}\.[0-9]{1,4})\.[0-9]+[;)]")]
+    [GeneratedRegex(@"\ASF[AILMTW](?:/[^;]*; | \()sing-box ([0-9]{1,4}\.[0-9]{1,4})\.[0-9]+[;)]")]
     private static partial Regex OfficialSingBox();
 }

@@ -1,91 +1,80 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
-/// <summary>How Xray fails over within a group. It probes even while it is unused, so only a few members are probed all the time.</summary>
-/// <param name="Probed">The members that are probed all the time. The quickest one carries the traffic.</param>
-/// <param name="Standby">The members that <see cref="XrayStandby"/> probes only while those fail.</param>
-/// <param name="Fallback">The member that carries the traffic while no probe succeeds; <c>null</c> for the first one.</param>
-/// <param name="PauseSeconds">The time from the end of one round of probes to the next.</param>
-internal sealed record XrayFailover(
-    IReadOnlyList<ClientServer> Probed,
-    IReadOnlyList<ClientServer> Standby,
-    ClientServer? Fallback,
-    int PauseSeconds
-)
+/// <summary>Makes Xray use the first member of a group that works. It has no such strategy, so each member gets a balancer.</summary>
+internal static class XrayFailover
 {
-    // A probe times out after 5 s, and the pause begins when the slowest has ended: 5 + 3 + 5 s at worst.
-    // That leaves 2 s of the 15 s for the next request and its response.
+    // Pauses are in seconds, from the end of a round of probes to the next. A probe times out after 5 s, and costs up to 10 kB.
+    // Fast failover takes 5 + 3 + 5 s at worst, which leaves 2 s of its 15 s for the next request.
     private const int FastPause = 3;
 
-    // What fits into 50 MB a day and 30 s for a failover. A probe costs about 2.6 kB on an open connection, and 6 kB with a handshake.
-    private static readonly (int Probes, int Pause) Multiplexed = (3, 18);
-    private static readonly (int Probes, int Pause) WithHandshakes = (2, 23);
+    // These stay under 100 MB a day: a round has one probe with a standby, and three without.
+    private const int StandbyPause = 12;
+    private const int PlainPause = 28;
+    private const int PlainMembers = 2;
 
-    /// <summary>Divides a group of several members, which <see cref="GroupMembers"/> has chosen. A pure function.</summary>
-    public static XrayFailover Of(IReadOnlyList<ClientServer> members, FailoverMode mode)
+    /// <summary>Adds the members and the balancer <see cref="ProfilePlan.Auto"/>, and returns the observatory.</summary>
+    public static JsonObject Add(XrayRouting routing, IReadOnlyList<ClientServer> members, ClientCore core, FailoverMode mode)
     {
-        ClientServer[] ordinary = [.. members.Where(member => !member.IsReserve)];
-        ClientServer[] reserves = [.. members.Where(member => member.IsReserve)];
-        if (mode == FailoverMode.Fast)
+        bool isFast = mode == FailoverMode.Fast;
+        if (!CanRunStandby(core, members))
         {
-            return new XrayFailover(ordinary, reserves, reserves.FirstOrDefault(), FastPause);
+            return AddPlain(routing, members, isFast);
         }
 
-        ClientServer[] first = [.. ordinary.Where((member, index) => index == 0 || !member.IsByName)];
-        (int probes, int pause) = first.Take(Multiplexed.Probes).All(IsMultiplexed) ? Multiplexed : WithHandshakes;
-        ClientServer[] probed = [.. first.Take(probes)];
-        ClientServer[] rest = [.. members.Except(probed)];
-        if (reserves.Length == 0 && (rest.Length <= 1 || !probed.All(member => member.MinClientVersion >= XrayStandby.MinVersion)))
-        {
-            return new XrayFailover(probed, [], rest.MinBy(member => (!member.IsByName, member.ServerName == probed[0].ServerName)), pause);
-        }
-
-        // The standby takes one probe of each round.
-        probed = [.. first.Take(probes - 1)];
-        rest = [.. members.Except(probed)];
-        return new XrayFailover(probed, rest, rest.FirstOrDefault(member => !member.IsByName) ?? rest[0], pause);
+        string[] outbounds = [.. members.Select((member, index) => routing.AddServer(member, $"{index + 1:00}"))];
+        string[] checks = XrayStandby.Add(routing, outbounds, alwaysProbed: isFast ? members.Count(member => !member.IsReserve) : 0);
+        AddChain(routing, checks, outbounds[0]);
+        return Observatory(checks, XrayStandby.ProbeUrl, isFast ? FastPause : StandbyPause);
     }
 
-    /// <summary>Whether Xray sends all requests, and so its probes, through connections that stay open.</summary>
-    public static bool IsMultiplexed(ClientServer server) =>
-        server is { Network: "xhttp" or "grpc" or "hysteria", Security: not "none", Alpn: not ["http/1.1"] };
+    // Most apps do not report their core. Reserves need a standby, and an older core could not use a server that refuses it anyway.
+    private static bool CanRunStandby(ClientCore core, IReadOnlyList<ClientServer> members) =>
+        core.Version is { } version
+            ? version >= XrayStandby.MinVersion
+            : members.Any(member => member.IsReserve) || members[0].MinClientVersion >= XrayStandby.MinVersion;
 
-    /// <summary>Makes XHTTP keep one connection while it is idle. By default it opens three, and a probe tests only one of them.</summary>
-    public static ClientServer WithOneIdleConnection(ClientServer server)
+    // A few members are probed all the time, and one more is used untested if they all fail.
+    private static JsonObject AddPlain(XrayRouting routing, IReadOnlyList<ClientServer> members, bool isFast)
     {
-        if (server.Network != "xhttp")
+        ClientServer[] probed = [.. members.Where(member => !member.IsReserve).Take(isFast ? members.Count : PlainMembers)];
+        ClientServer? last = members
+            .Except(probed)
+            .MinBy(member => (member is not { IsByName: true, IsReserve: false }, member.ServerName == probed[0].ServerName));
+        string[] outbounds = [.. probed.Select((member, index) => routing.AddServer(member, $"{index + 1:00}"))];
+
+        // Selectors match prefixes, so the first member counts as working while either copy passes its probe.
+        routing.AddServer(probed[0], "01-copy");
+        AddChain(routing, outbounds, last is null ? outbounds[0] : routing.AddServer(last, "last"));
+        return Observatory(outbounds, ProfilePlan.ProbeUrl, isFast ? FastPause : PlainPause);
+    }
+
+    // A balancer falls back only to an outbound, so a loopback leads to the next balancer.
+    private static void AddChain(XrayRouting routing, string[] observed, string last)
+    {
+        string step = ProfilePlan.Auto;
+        foreach ((int index, string prefix) in observed.SkipLast(1).Index())
         {
-            return server;
+            string next = routing.AddLoopback($"step-{index + 2:00}");
+            routing.AddBalancer(step, [prefix], next, takesUntested: true);
+            routing.AddRule([next]).With("balancerTag", next);
+            step = next;
         }
 
-        // The operator's own settings win. The limits on reuse are Xray's defaults, which apply only if nothing is set.
-        JsonNode extra = JsonNode.Parse(server.Extra.Length > 0 ? server.Extra : "{}", new() { PropertyNameCaseInsensitive = true })!;
-        extra["xmux"] ??= new JsonObject
+        routing.AddBalancer(step, [observed[^1]], last, takesUntested: true);
+    }
+
+    private static JsonObject Observatory(string[] observed, string url, int pause) =>
+        new()
         {
-            ["maxConcurrency"] = "16-32",
-            ["hMaxRequestTimes"] = "600-900",
-            ["hMaxReusableSecs"] = "1800-3000",
+            ["subjectSelector"] = observed.ToJson(),
+            ["probeUrl"] = url,
+            ["probeInterval"] = $"{pause}s",
+            ["enableConcurrency"] = true,
         };
-        return server with { Extra = extra.ToJsonString() };
-    }
-
-    /// <summary>A balancer that picks the quickest of the outbounds with a prefix whose last probe has succeeded.</summary>
-    public static JsonObject Balancer(string tag, string prefix, string? fallback, string strategy = "leastPing")
-    {
-        var balancer = new JsonObject
-        {
-            ["tag"] = tag,
-            ["selector"] = new JsonArray(prefix),
-            ["strategy"] = new JsonObject { ["type"] = strategy },
-        };
-        if (fallback is not null)
-        {
-            balancer["fallbackTag"] = fallback;
-        }
-
-        return balancer;
-    }
 }

@@ -1,116 +1,105 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
-/// <summary>Writes the part of an Xray config that sends no packet to the standby members while a probed member works.</summary>
+/// <summary>Makes Xray probe a member only while all earlier ones fail, and give it up only after two failed rounds.</summary>
 /// <remarks>
-/// Xray probes all observed outbounds in every round. So it observes a loopback in place of each standby member, and the router decides
-/// where that probe goes. The router can ask only whether an observed outbound is alive, and then sends the request to that outbound.
-/// Here that is the loopback <c>watch</c>, whose own probe goes through the probed members. A standby member's probe is readdressed to a
-/// marker, so that <c>watch</c> can drop it. While <c>watch</c> is dead, the probe gets its address back and goes to the member.
+/// Xray probes every observed outbound in every round, and remembers only the last result. So it observes two loopbacks in place of each
+/// member, and the router decides by the last round's results what becomes of their probes. The member works while either one passes.
+/// <list type="bullet">
+/// <item><c>now</c> fails without sending a packet if an earlier member's <c>now</c> has passed. Otherwise it probes the member.</item>
+/// <item><c>grace</c> passes without sending a packet if the member's <c>now</c> has passed. At the start, and after <c>now</c> has
+/// failed, it probes the member until it has failed too.</item>
+/// </list>
+/// The router can read a result only by sending a connection to a balancer, which passes it to the observed loopback. A probe is therefore
+/// readdressed to a marker first, whose port tells that loopback whose probe it is.
 /// </remarks>
-internal sealed class XrayStandby
+internal static class XrayStandby
 {
-    /// <summary>The outbound for traffic that no probed member takes.</summary>
-    public const string Entrance = "starting";
-
-    private const string Watch = "watch";
     private const string Gate = "gate";
-    private const string Drop = "drop";
+    private const string Pass = "pass";
+    private const string Fail = "fail";
     private const string Marker = "gate.invalid";
+    private const int OwnProbePort = 1;
+    private const int GracePorts = 100;
 
-    private static readonly Uri Probe = new(ProfilePlan.ProbeUrl);
-
-    /// <summary>Writes it.</summary>
-    /// <param name="failover">A group with standby members.</param>
-    /// <param name="probed">The prefix of the probed members' outbounds.</param>
-    public XrayStandby(XrayFailover failover, string probed)
-    {
-        Outbounds.AddRange([Loopback(Watch), Loopback(Gate), new JsonObject { ["tag"] = Drop, ["protocol"] = "blackhole" }]);
-        Rules.Add(From(Watch).With("domain", [$"full:{Marker}"]).With("outboundTag", Drop));
-        Rules.Add(From(Watch).With("balancerTag", Watch));
-
-        // While all probed members count as dead, it tries the first, and so recovers in the same round as they do.
-        Balancers.Add(XrayFailover.Balancer(Watch, probed, $"{probed}1", "random"));
-        foreach ((int index, ClientServer member) in failover.Standby.Index())
-        {
-            AddMember(member, index + 1);
-        }
-
-        // Unlike leastPing, random also picks an outbound whose first probe has not ended. This keeps the first requests off the reserves.
-        string[] tiers = [.. failover.Standby.Select(TierOf).Distinct()];
-        string last = $"member-{failover.Standby.ToList().IndexOf(failover.Fallback!) + 1}";
-        AddStep(Entrance, probed, $"next-{tiers[0]}", "random");
-        foreach ((int index, string tier) in tiers.Index())
-        {
-            AddStep($"next-{tier}", $"{tier}-", index + 1 < tiers.Length ? $"next-{tiers[index + 1]}" : last, "leastPing");
-        }
-
-        Observed = [Watch, .. tiers.Select(tier => $"{tier}-")];
-    }
+    private static readonly Uri Target = new(ProfilePlan.ProbeUrl);
 
     /// <summary>The oldest Xray that runs it. Earlier versions crash when they probe a loopback.</summary>
     public static Version MinVersion { get; } = new(26, 3, 23);
 
-    /// <summary>The prefixes of the outbounds to observe.</summary>
-    public IReadOnlyList<string> Observed { get; }
+    /// <summary>The observatory's URL. Its port tells probes from an app's requests for the same site, and is replaced later.</summary>
+    public static string ProbeUrl { get; } = $"http://{Target.Host}:{OwnProbePort}{Target.AbsolutePath}";
 
-    /// <summary>Its outbounds.</summary>
-    public List<JsonObject> Outbounds { get; } = [];
-
-    /// <summary>Its routing rules, which must come before all others.</summary>
-    public List<JsonObject> Rules { get; } = [];
-
-    /// <summary>Its balancers.</summary>
-    public List<JsonObject> Balancers { get; } = [];
-
-    private static string TierOf(ClientServer member) => member.IsReserve ? "reserve" : "standby";
-
-    private static JsonObject From(string loopback) => new() { ["type"] = "field", ["inboundTag"] = new JsonArray(loopback) };
-
-    private static JsonObject Loopback(string tag) =>
-        new()
-        {
-            ["tag"] = tag,
-            ["protocol"] = "loopback",
-            ["settings"] = new JsonObject { ["inboundTag"] = tag },
-        };
-
-    private static JsonObject Readdress(string tag, string destination, string next) =>
-        new()
-        {
-            ["tag"] = tag,
-            ["protocol"] = "freedom",
-            ["settings"] = new JsonObject { ["redirect"] = destination },
-            ["streamSettings"] = new JsonObject { ["sockopt"] = new JsonObject { ["dialerProxy"] = next } },
-        };
-
-    // The marker's port says whose probe it is.
-    private void AddMember(ClientServer server, int number)
+    /// <summary>Adds the loopbacks, which also carry the members' traffic, and returns their prefix for each member.</summary>
+    /// <param name="routing">A config without rules.</param>
+    /// <param name="members">The tags of the members' outbounds.</param>
+    /// <param name="alwaysProbed">How many of the first members are instead probed in every round, and given up after one.</param>
+    public static string[] Add(XrayRouting routing, string[] members, int alwaysProbed)
     {
-        (string observed, string member) = ($"{TierOf(server)}-{number}", $"member-{number}");
-        (string mark, string gate, string unmark) = ($"mark-{number}", $"{Gate}-{number}", $"unmark-{number}");
-        Outbounds.AddRange([
-            XrayOutbound.Of(server, member),
-            Loopback(observed),
-            Readdress(mark, $"{Marker}:{number}", Gate),
-            Readdress(unmark, $"{Probe.Host}:{Probe.Port}", member),
-        ]);
-        Rules.AddRange([
-            From(observed).With("domain", [$"full:{Probe.Host}"]).With("port", $"{Probe.Port}").With("outboundTag", mark),
-            From(observed).With("outboundTag", member),
-            From(Gate).With("port", $"{number}").With("balancerTag", gate),
-        ]);
-        Balancers.Add(XrayFailover.Balancer(gate, Watch, unmark));
+        // Sniffing waits for the request. Go's HTTP client rejects a response that arrives before it.
+        routing.AddLoopback(Gate, new JsonObject { ["enabled"] = true });
+        routing.AddOutbound(Pass, "blackhole", new JsonObject { ["response"] = new JsonObject { ["type"] = "http" } });
+        routing.AddOutbound(Fail, "blackhole");
+        int[] numbers = [.. Enumerable.Range(1, members.Length)];
+        foreach (int number in numbers)
+        {
+            string probe = routing.AddRedirect($"probe-{number:00}", $"{Target.Host}:{Target.Port}", members[number - 1]);
+            AddCheck(routing, Now(number), number <= Math.Max(1, alwaysProbed) ? probe : AddGate(routing, number, probe));
+            if (number > alwaysProbed)
+            {
+                AddCheck(routing, Grace(number), AddGrace(routing, number, probe));
+            }
+            else if (number == 1)
+            {
+                AddCheck(routing, Grace(number), probe);
+            }
+        }
+
+        // The remaining markers have reached an earlier member that works.
+        routing.AddRule([]).With("domain", [$"full:{Marker}"]).With("outboundTag", Fail);
+        Array.ForEach(numbers, number => routing.AddRule([Now(number), Grace(number)]).With("outboundTag", members[number - 1]));
+        return Array.ConvertAll(numbers, Prefix);
     }
 
-    // A balancer falls back only to an outbound, so a loopback leads to the next balancer.
-    private void AddStep(string tag, string prefix, string next, string strategy)
+    private static string Prefix(int number) => $"check-{number:00}";
+
+    private static string Now(int number) => $"{Prefix(number)}-now";
+
+    private static string Grace(int number) => $"{Prefix(number)}-grace";
+
+    private static void AddCheck(XrayRouting routing, string tag, string probe) =>
+        AddRule(routing, routing.AddLoopback(tag), Target.Host, OwnProbePort).With("outboundTag", probe);
+
+    private static string AddGate(XrayRouting routing, int number, string probe) =>
+        AddMarker(
+            routing,
+            number,
+            routing.AddBalancer(Now(number), Enumerable.Range(1, number - 1).Select(Now), probe, takesUntested: true)
+        );
+
+    private static string AddGrace(XrayRouting routing, int number, string probe)
     {
-        Outbounds.Add(Loopback(tag));
-        Rules.Add(From(tag).With("balancerTag", tag));
-        Balancers.Add(XrayFailover.Balancer(tag, prefix, next, strategy));
+        int port = GracePorts + number;
+        string retry = routing.AddLoopback($"retry-{number:00}");
+        AddRule(routing, Now(number), Marker, port).With("outboundTag", Pass);
+        routing.AddRule([retry]).With("balancerTag", routing.AddBalancer(retry, [Grace(number)], Fail, takesUntested: true));
+        AddRule(routing, Grace(number), Marker, port).With("outboundTag", probe);
+        return AddMarker(
+            routing,
+            port,
+            routing.AddBalancer(Grace(number), Enumerable.Range(1, number).Select(Now), retry, takesUntested: false)
+        );
     }
+
+    // Returns the outbound that marks a probe, and sends it to the balancer.
+    private static string AddMarker(XrayRouting routing, int port, string balancer)
+    {
+        routing.AddRule([Gate]).With("port", $"{port}").With("balancerTag", balancer);
+        return routing.AddRedirect($"mark-{port}", $"{Marker}:{port}", Gate);
+    }
+
+    private static JsonObject AddRule(XrayRouting routing, string inbound, string host, int port) =>
+        routing.AddRule([inbound]).With("domain", [$"full:{host}"]).With("port", $"{port}");
 }

@@ -29,8 +29,14 @@ internal sealed record ClientServer
     /// <summary>Whether apps are to use the entry only when the others fail.</summary>
     public bool IsReserve { get; init; }
 
-    /// <summary>The server's country in upper case; empty if it is unknown.</summary>
-    public string Country { get; init; } = "";
+    /// <summary>The name under which users choose the server; empty if the entry leads to any server.</summary>
+    public string Location { get; init; } = "";
+
+    /// <summary>Whether <see cref="Host"/> is an IPv6 address.</summary>
+    public bool IsIpv6 => Host.Contains(':', StringComparison.Ordinal);
+
+    /// <summary>Whether the server is known to reach sites over IPv6.</summary>
+    public bool ReachesIpv6 { get; init; }
 
     /// <summary>Port to connect to.</summary>
     public required int Port { get; init; }

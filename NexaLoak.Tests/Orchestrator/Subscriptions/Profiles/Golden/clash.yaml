@@ -1,8 +1,16 @@
 {
-  "mixed-port": 7890,
   "mode": "rule",
+  "ipv6": true,
   "dns": {
     "enable": true,
+    "ipv6": true,
+    "enhanced-mode": "fake-ip",
+    "fake-ip-filter": [
+      "+.localhost",
+      "+.local",
+      "+.lan",
+      "+.home.arpa"
+    ],
     "nameserver": [
       "https://1.1.1.1/dns-query#proxy"
     ],
@@ -23,7 +31,7 @@
   },
   "proxies": [
     {
-      "name": "🇩🇪 n1",
+      "name": "🇩🇪 n1 (2)",
       "type": "vless",
       "server": "203.0.113.1",
       "port": 443,
@@ -38,7 +46,46 @@
       ]
     },
     {
-      "name": "NL \"2\": {#x} 'y' \\ud83c\\udde9 <b> & Ж",
+      "name": "🇩🇪 n1 (3)",
+      "type": "vless",
+      "server": "203.0.113.1",
+      "port": 443,
+      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
+      "udp": true,
+      "network": "tcp",
+      "tls": true,
+      "client-fingerprint": "chrome",
+      "servername": "vpn.example.com",
+      "alpn": [
+        "http/1.1"
+      ]
+    },
+    {
+      "name": "Trojan (2)",
+      "type": "trojan",
+      "server": "2001:db8::1",
+      "port": 8443,
+      "password": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
+      "udp": true,
+      "network": "tcp",
+      "tls": true,
+      "client-fingerprint": "firefox",
+      "sni": "vpn.example.com",
+      "alpn": [
+        "http/1.1"
+      ]
+    },
+    {
+      "name": "Plain (2)",
+      "type": "vless",
+      "server": "203.0.113.1",
+      "port": 443,
+      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
+      "udp": true,
+      "network": "tcp"
+    },
+    {
+      "name": "NL \"2\": {#x} 'y' \\ud83c\\udde9 <b> & Ж (2)",
       "type": "vless",
       "server": "203.0.113.1",
       "port": 443,
@@ -61,66 +108,7 @@
       }
     },
     {
-      "name": "VMess",
-      "type": "vmess",
-      "server": "203.0.113.1",
-      "port": 443,
-      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
-      "udp": true,
-      "network": "tcp",
-      "alterId": 0,
-      "cipher": "auto",
-      "tls": true,
-      "client-fingerprint": "chrome",
-      "servername": "vpn.example.com",
-      "alpn": [
-        "http/1.1"
-      ]
-    },
-    {
-      "name": "Trojan",
-      "type": "trojan",
-      "server": "2001:db8::1",
-      "port": 8443,
-      "password": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
-      "udp": true,
-      "network": "tcp",
-      "tls": true,
-      "client-fingerprint": "firefox",
-      "sni": "vpn.example.com",
-      "alpn": [
-        "http/1.1"
-      ]
-    },
-    {
-      "name": "Plain",
-      "type": "vless",
-      "server": "203.0.113.1",
-      "port": 443,
-      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
-      "udp": true,
-      "network": "tcp"
-    },
-    {
-      "name": "gRPC",
-      "type": "vless",
-      "server": "203.0.113.1",
-      "port": 443,
-      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
-      "udp": true,
-      "network": "grpc",
-      "tls": true,
-      "client-fingerprint": "chrome",
-      "servername": "vpn.example.com",
-      "alpn": [
-        "h2"
-      ],
-      "grpc-opts": {
-        "grpc-service-name": "s"
-      }
-    },
-    {
-      "name": "REALITY",
+      "name": "REALITY (2)",
       "type": "vless",
       "server": "203.0.113.1",
       "port": 443,
@@ -138,7 +126,24 @@
       }
     },
     {
-      "name": "XHTTP",
+      "name": "VMess (2)",
+      "type": "vmess",
+      "server": "203.0.113.1",
+      "port": 443,
+      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
+      "udp": true,
+      "network": "tcp",
+      "alterId": 0,
+      "cipher": "auto",
+      "tls": true,
+      "client-fingerprint": "chrome",
+      "servername": "vpn.example.com",
+      "alpn": [
+        "http/1.1"
+      ]
+    },
+    {
+      "name": "XHTTP (2)",
       "type": "vless",
       "server": "203.0.113.1",
       "port": 443,
@@ -156,6 +161,24 @@
       "xhttp-opts": {
         "path": "/x"
       }
+    },
+    {
+      "name": "gRPC (2)",
+      "type": "vless",
+      "server": "203.0.113.1",
+      "port": 443,
+      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
+      "udp": true,
+      "network": "grpc",
+      "tls": true,
+      "client-fingerprint": "chrome",
+      "servername": "vpn.example.com",
+      "alpn": [
+        "h2"
+      ],
+      "grpc-opts": {
+        "grpc-service-name": "s"
+      }
     }
   ],
   "proxy-groups": [
@@ -164,58 +187,135 @@
       "type": "select",
       "proxies": [
         "auto",
-        "auto DE",
-        "auto NL",
-        "🇩🇪 n1",
         "NL \"2\": {#x} 'y' \\ud83c\\udde9 <b> & Ж",
-        "VMess",
-        "Trojan",
         "Plain",
-        "gRPC",
         "REALITY",
-        "XHTTP"
+        "Trojan",
+        "VMess",
+        "XHTTP",
+        "gRPC",
+        "🇩🇪 n1"
       ]
     },
     {
       "name": "auto",
-      "type": "url-test",
+      "type": "fallback",
       "proxies": [
-        "🇩🇪 n1",
-        "Trojan",
-        "Plain"
+        "🇩🇪 n1 (2)",
+        "🇩🇪 n1 (3)",
+        "Trojan (2)",
+        "Plain (2)"
       ],
       "url": "http://www.gstatic.com/generate_204",
       "interval": 40,
       "timeout": 5000,
       "max-failed-times": 2,
       "lazy": true,
-      "tolerance": 50
+      "hidden": true
     },
     {
-      "name": "auto DE",
-      "type": "url-test",
+      "name": "NL \"2\": {#x} 'y' \\ud83c\\udde9 <b> & Ж",
+      "type": "fallback",
       "proxies": [
-        "VMess"
+        "NL \"2\": {#x} 'y' \\ud83c\\udde9 <b> & Ж (2)"
       ],
       "url": "http://www.gstatic.com/generate_204",
       "interval": 40,
       "timeout": 5000,
       "max-failed-times": 2,
       "lazy": true,
-      "tolerance": 50
+      "hidden": true
     },
     {
-      "name": "auto NL",
-      "type": "url-test",
+      "name": "Plain",
+      "type": "fallback",
       "proxies": [
-        "Plain"
+        "Plain (2)"
       ],
       "url": "http://www.gstatic.com/generate_204",
       "interval": 40,
       "timeout": 5000,
       "max-failed-times": 2,
       "lazy": true,
-      "tolerance": 50
+      "hidden": true
+    },
+    {
+      "name": "REALITY",
+      "type": "fallback",
+      "proxies": [
+        "REALITY (2)"
+      ],
+      "url": "http://www.gstatic.com/generate_204",
+      "interval": 40,
+      "timeout": 5000,
+      "max-failed-times": 2,
+      "lazy": true,
+      "hidden": true
+    },
+    {
+      "name": "Trojan",
+      "type": "fallback",
+      "proxies": [
+        "Trojan (2)"
+      ],
+      "url": "http://www.gstatic.com/generate_204",
+      "interval": 40,
+      "timeout": 5000,
+      "max-failed-times": 2,
+      "lazy": true,
+      "hidden": true
+    },
+    {
+      "name": "VMess",
+      "type": "fallback",
+      "proxies": [
+        "VMess (2)"
+      ],
+      "url": "http://www.gstatic.com/generate_204",
+      "interval": 40,
+      "timeout": 5000,
+      "max-failed-times": 2,
+      "lazy": true,
+      "hidden": true
+    },
+    {
+      "name": "XHTTP",
+      "type": "fallback",
+      "proxies": [
+        "XHTTP (2)"
+      ],
+      "url": "http://www.gstatic.com/generate_204",
+      "interval": 40,
+      "timeout": 5000,
+      "max-failed-times": 2,
+      "lazy": true,
+      "hidden": true
+    },
+    {
+      "name": "gRPC",
+      "type": "fallback",
+      "proxies": [
+        "gRPC (2)"
+      ],
+      "url": "http://www.gstatic.com/generate_204",
+      "interval": 40,
+      "timeout": 5000,
+      "max-failed-times": 2,
+      "lazy": true,
+      "hidden": true
+    },
+    {
+      "name": "🇩🇪 n1",
+      "type": "fallback",
+      "proxies": [
+        "🇩🇪 n1 (2)"
+      ],
+      "url": "http://www.gstatic.com/generate_204",
+      "interval": 40,
+      "timeout": 5000,
+      "max-failed-times": 2,
+      "lazy": true,
+      "hidden": true
     }
   ],
   "rules": [
@@ -236,5 +336,6 @@
     "IP-CIDR,198.51.100.0/24,DIRECT",
     "IP-CIDR6,2001:db8:1::/48,DIRECT",
     "MATCH,proxy"
-  ]
+  ],
+  "mixed-port": 7890
 }

@@ -14,6 +14,12 @@ internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm
     /// <summary>The first version that reads <see cref="Form"/>; <c>null</c> if all do.</summary>
     public Version? FormSince { get; init; }
 
+    /// <summary>Its first version with each version of Xray that matters, the newest first; empty if they are unknown.</summary>
+    public IReadOnlyList<(Version App, Version Xray)> XraySince { get; init; } = [];
+
+    /// <summary>Whether its profile must open a local proxy, through which other programs on the device can find the server.</summary>
+    public bool NeedsLocalProxy { get; init; } = true;
+
     /// <summary>Its official download pages. The page offers it only for these systems.</summary>
     public IReadOnlyList<(ClientSystem System, string Url)> Downloads { get; init; } = [];
 
@@ -25,6 +31,15 @@ internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm
 
     /// <summary>The format for a version of the app.</summary>
     public SubscriptionForm FormFor(Version? version) => FormSince is null || version >= FormSince ? Form : SubscriptionForm.Links;
+
+    /// <summary>The core of a version of the app.</summary>
+    public ClientCore? CoreFor(Version? version) =>
+        version is null || XraySince.Count == 0
+            ? Core
+            : ClientCore.Xray with
+            {
+                Version = XraySince.FirstOrDefault(since => version >= since.App).Xray ?? XrayVersions.Oldest,
+            };
 
     /// <summary>Whether it can use an entry. An app with its own core is trusted only with what all known cores can use.</summary>
     public bool CanUse(ClientServer server) => Core?.CanUse(server) ?? ClientCore.All.All(core => core.CanUse(server));

@@ -35,6 +35,13 @@ internal static class ClientApps
         new("v2rayNG", ClientCore.Xray, SubscriptionForm.Xray, "v2rayNG")
         {
             FormSince = new Version(1, 8, 29),
+            XraySince =
+            [
+                (new(2, 0, 17), XrayVersions.CurrentReality),
+                (new(2, 0, 4), XrayVersions.Hysteria),
+                (new(1, 10, 21), XrayVersions.VlessEncryption),
+                (new(1, 9, 17), XrayVersions.Xhttp),
+            ],
             Downloads = GitHub("2dust/v2rayNG", Android),
             Import = (url, title) => $"v2rayng://install-config?url={EscapeDataString(url)}#{title}",
             UpdateAdvice = text => text.UpdateBySwitch,
@@ -42,6 +49,13 @@ internal static class ClientApps
         new("v2rayN", ClientCore.Xray, SubscriptionForm.Xray, "v2rayN")
         {
             FormSince = new Version(6, 40),
+            XraySince =
+            [
+                (new(7, 20), XrayVersions.CurrentReality),
+                (new(7, 17, 1), XrayVersions.Hysteria),
+                (new(7, 14, 6), XrayVersions.VlessEncryption),
+                (new(7, 1), XrayVersions.Xhttp),
+            ],
             Downloads = GitHub("2dust/v2rayN", WindowsPC, MacOS, Linux),
             UpdateAdvice = text => text.UpdateByInterval,
         },
@@ -79,13 +93,14 @@ internal static class ClientApps
             Import = (url, title) => $"shadowrocket://add/{url}#{title}",
             UpdateAdvice = text => text.UpdateInSettings,
         },
-        new("sing-box", ClientCore.SingBox, SubscriptionForm.SingBox, "SFA", "SFI", "SFM", "SFT", "sing-box", "singbox")
+        new("sing-box", ClientCore.SingBox, SubscriptionForm.SingBox, "SFA", "SFI", "SFL", "SFM", "SFT", "SFW", "sing-box", "singbox")
         {
             Downloads = [Play("io.nekohasekai.sfa")],
             Import = (url, title) => $"sing-box://import-remote-profile?url={EscapeDataString(url)}#{title}",
         },
-        new("Clash Meta", ClientCore.Clash, SubscriptionForm.Clash, "ClashMeta")
+        new("Clash Meta", ClientCore.Clash, SubscriptionForm.Clash, "ClashMetaForAndroid")
         {
+            NeedsLocalProxy = false,
             Downloads = GitHub("MetaCubeX/ClashMetaForAndroid", Android),
             Import = ClashImport("clash"),
             UpdateAdvice = text => text.UpdateInSettings,
@@ -100,7 +115,7 @@ internal static class ClientApps
             Downloads = GitHub("pluralplay/FlClashX", Android, WindowsPC, MacOS, Linux),
             Import = ClashImport("flclashx"),
         },
-        new("Stash", ClientCore.Clash, SubscriptionForm.Clash, "Stash")
+        new("Stash", ClientCore.Stash, SubscriptionForm.Clash, "Stash")
         {
             Downloads = AppStore(1596063349, Ios),
             Import = ClashImport("stash"),

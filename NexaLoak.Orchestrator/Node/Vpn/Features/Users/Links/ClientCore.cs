@@ -20,11 +20,23 @@ internal sealed record ClientCore(string Name, Func<ClientServer, string?> WhyNo
     public static ClientCore Clash { get; } =
         new("Clash", server => WhyNotOthers(server) ?? WhyNotClash(server) ?? WhyRefused(server, ClashVersion));
 
-    /// <summary>All cores.</summary>
+    /// <summary>Stash, which reads a dialect of Clash's profiles.</summary>
+    public static ClientCore Stash { get; } = new("Stash", server => Clash.WhyNot(server) ?? WhyNotStash(server));
+
+    /// <summary>The cores that many apps share.</summary>
     public static IReadOnlyList<ClientCore> All { get; } = [Xray, SingBox, Clash];
 
+    /// <summary>The version that an app has at least; <c>null</c> if it is unknown.</summary>
+    public Version? Version { get; init; }
+
+    /// <summary>Whether it is any version of Xray.</summary>
+    public bool IsXray => Name == Xray.Name;
+
+    /// <summary>Whether it is a version of Xray that lacks something.</summary>
+    public bool IsOldXray => IsXray && Version is not null && Version < XrayVersions.CurrentReality;
+
     /// <summary>Whether it can use an entry.</summary>
-    public bool CanUse(ClientServer server) => WhyNot(server) is null;
+    public bool CanUse(ClientServer server) => WhyNot(server) is null && !(IsOldXray && Version < XrayVersions.NeededFor(server));
 
     private static string? WhyNotXray(ClientServer server) =>
         server switch
@@ -60,6 +72,15 @@ internal sealed record ClientCore(string Name, Func<ClientServer, string?> WhyNo
             { Network: "xhttp" } and ({ Protocol: not "vless" } or { Extra: not "" } or { Alpn: ["h3"] }) =>
                 "the profile supports XHTTP only for VLESS over TCP, without extra settings",
             { Protocol: "trojan", Security: "none" } => "it has no Trojan without TLS",
+            _ => null,
+        };
+
+    private static string? WhyNotStash(ClientServer server) =>
+        server switch
+        {
+            { Network: "xhttp" or "httpupgrade" } => $"most of its versions lack the transport {server.Network}",
+            { Encryption: not "none" } => "it has no VLESS encryption",
+            { Security: "reality" } and not { Protocol: "vless", Network: "tcp" } => "it has REALITY only for VLESS over TCP",
             _ => null,
         };
 

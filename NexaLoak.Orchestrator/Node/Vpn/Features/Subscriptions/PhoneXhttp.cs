@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>Adapts XHTTP, whose requests share long-lived connections, to a phone on a slow and changing network.</summary>
+internal static class PhoneXhttp
+{
+    // After a change of network, new requests would otherwise enter a dead connection. Xray has this option on Linux and Android.
+    private const int UnacknowledgedMs = 5_000;
+
+    /// <summary>The outbound of an entry with XHTTP. A pure function.</summary>
+    public static JsonObject Outbound(ClientServer server, string tag)
+    {
+        // With REALITY, Xray would stream uploads, which takes 512 KiB for each open connection. iOS ends a tunnel at 50 MiB.
+        // Through a name or a proxy, a request's packets could reach different servers.
+        string mode = server is { Security: "reality", Mode: "" or "auto", IsByName: false, HasFixedHost: false }
+            ? "packet-up"
+            : server.Mode;
+        JsonObject outbound = XrayOutbound.Of(WithOneIdleConnection(server) with { Mode = mode }, tag);
+        if (!server.IsDatagram)
+        {
+            outbound["streamSettings"]!["sockopt"] = new JsonObject
+            {
+                ["tcpUserTimeout"] = UnacknowledgedMs,
+                ["customSockopt"] = new JsonArray(SendQueue.LimitOn("linux"), SendQueue.LimitOn("android")),
+            };
+        }
+
+        return outbound;
+    }
+
+    // By default XHTTP opens three connections, and a probe tests only one of them.
+    private static ClientServer WithOneIdleConnection(ClientServer server)
+    {
+        // The operator's own settings win. The limits on reuse are Xray's defaults, which apply only if nothing is set.
+        JsonNode extra = JsonNode.Parse(server.Extra.Length > 0 ? server.Extra : "{}", new() { PropertyNameCaseInsensitive = true })!;
+        extra["xmux"] ??= new JsonObject
+        {
+            ["maxConcurrency"] = "16-32",
+            ["hMaxRequestTimes"] = "600-900",
+            ["hMaxReusableSecs"] = "1800-3000",
+        };
+        return server with { Extra = extra.ToJsonString() };
+    }
+}
