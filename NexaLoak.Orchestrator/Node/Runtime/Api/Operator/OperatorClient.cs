@@ -157,8 +157,12 @@ internal sealed class OperatorClient : IDisposable
                 }
 
                 string text = await answer.Content.ReadAsStringAsync(cancellationToken);
+
+                // An exit node answers with the same status, but names the voters instead.
+                bool lacksMethod = answer.StatusCode == HttpStatusCode.MethodNotAllowed
+                    && text.Contains(ApiError.MethodNotAllowed.Code, StringComparison.Ordinal);
                 throw new OperatorException(
-                    text.Length > 0 ? MessageIn(text, answer.Content.Headers.ContentType?.MediaType)
+                    text.Length > 0 && !lacksMethod ? MessageIn(text, answer.Content.Headers.ContentType?.MediaType)
                     : $"The node does not support this command (HTTP {(int)answer.StatusCode}). "
                         + "Run it on a voter, or upgrade the node if it runs another version.")
                 {
