@@ -88,7 +88,7 @@ internal sealed class MachineOrders(
         return pastLimit
             ?? throw new OperatorException(WhyNone(need, skipped)) { Error = hasFailed ? ApiError.Unavailable : ApiError.Conflict };
 
-        IEnumerable<(ICloud, string)> Rank(string country) => PlaceChooser.Rank(fleet, clouds, only, country, need.After);
+        IEnumerable<(ICloud, string)> Rank(string country) => PlaceChooser.Rank(fleet, clouds, only, country, need);
 
         bool Skips(string place)
         {

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Membership.Locations;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Providers.Clouds;
 
@@ -13,9 +14,9 @@ internal static class PlaceChooser
     /// <param name="clouds">The providers, the most wanted first.</param>
     /// <param name="only">The only region that will do; <c>null</c> for any.</param>
     /// <param name="country">The only country that will do; empty for any that has not all of its servers.</param>
-    /// <param name="failed">The order that failed before; <c>null</c> for none.</param>
+    /// <param name="need">What is needed. Among equal places, a replacement prefers one where it keeps its title and country.</param>
     public static IEnumerable<(ICloud Cloud, string Region)> Rank(
-        FleetData fleet, IReadOnlyList<ICloud> clouds, string? only, string country, Machine? failed)
+        FleetData fleet, IReadOnlyList<ICloud> clouds, string? only, string country, MachineNeed need)
     {
         Dictionary<string, int> burned = fleet.Machines.Burned.Values.CountBy(address => address.Place).ToDictionary();
         return from cloud in clouds
@@ -25,7 +26,8 @@ internal static class PlaceChooser
             let place = $"{cloud.Name}/{region}"
             orderby burned.GetValueOrDefault(place),
                 burned.Where(one => one.Key.StartsWith($"{cloud.Name}/", StringComparison.Ordinal)).Sum(one => one.Value),
-                failed is { IsMade: true } && failed.Place == place
+                need.After is { IsMade: true } && need.After.Place == place,
+                LocationInheritance.From(fleet, fleet.Nodes.GetValueOrDefault(need.Replaces), cloud.Name, region) == AssignedLocation.None
             select (cloud, region);
     }
 }
