@@ -14,7 +14,7 @@ internal static class ServersCommand
     private const int MaxServers = 1_000;
 
     public static Command Build() =>
-        new Command("servers", "List, drain, remove or provision servers; show their logs and traffic. 'nexaloak up' adds your own.")
+        new Command("servers", "List, edit, drain, remove or provision servers; show logs and traffic. 'nexaloak up' adds your own.")
         {
             Verbs
                 .Create("list", "List the servers, with their addresses, states and roles.")
@@ -32,6 +32,7 @@ internal static class ServersCommand
                 .Create("traffic", "Show traffic, online users, crashes and bans. The totals cover the last 30 days.")
                 .Calls(() => TrafficOperations.Get, _ => new EmptyRequest())
                 .WithExamples("nexaloak servers traffic"),
+            ServerEditCommand.Build(),
             SpeedCommand.Build(),
             LeaveCommands.BuildDrain(),
             LeaveCommands.BuildUndrain(),
@@ -50,7 +51,7 @@ internal static class ServersCommand
 
     private static string Describe(IEnumerable<ServerResponse> servers) =>
         TextTable.Of([
-            ["server", "address", "state", "published", "role", "country", "users", "why"],
+            ["server", "address", "state", "published", "role", "country", "users", "title", "why"],
             .. servers.Select(Row),
         ]);
 
@@ -63,6 +64,7 @@ internal static class ServersCommand
             $"{one.Role}",
             $"{one.Country}",
             $"{one.ConnectedUsers}",
+            $"{one.Title}",
             $"{one.Reason}",
         ];
 }

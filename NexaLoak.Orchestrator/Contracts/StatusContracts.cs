@@ -48,7 +48,8 @@ internal sealed record ServerResponse(
     [property: Description("Servers that reach its VPN port.")] IReadOnlyList<string> ReachableFrom,
     IReadOnlyList<string> UnreachableFrom,
     [property: Description("Networks whose observers do not reach it.")] IReadOnlyList<string>? BlockedFrom = null,
-    [property: Description("Whether it only forwards users to the other servers.")] bool? Entry = null
+    [property: Description("Whether it only forwards users to the other servers.")] bool? Entry = null,
+    [property: Description("The name of its location in users' apps.")] string? Title = null
 );
 
 internal sealed record IncidentResponse(

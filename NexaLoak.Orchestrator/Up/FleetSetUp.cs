@@ -125,6 +125,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         progress.Line("  nexaloak dashboard enable  serve it over HTTPS, for your phone");
         progress.Line("  nexaloak status            show the fleet");
         progress.Line("  nexaloak users add NAME    add a user");
+        progress.Line("  nexaloak servers edit NAME --title Frankfurt --country de    name a server in users' apps");
         if (plan.Panel is { Service: var panel })
         {
             progress.Line(

@@ -43,6 +43,7 @@ internal sealed class FormTests : BrowserFleet
 
         await SaveEveryFormUnchangedAsync();
         await EditSettingsAsync();
+        await EditServerAsync();
 
         await Page.GoAsync("servers");
         await Page.TapAsync("Edit…", card: "clouds");
@@ -59,7 +60,7 @@ internal sealed class FormTests : BrowserFleet
     private async Task SaveEveryFormUnchangedAsync()
     {
         ulong audited = Fleet.State.Access.Audited;
-        foreach ((string page, int forms) in new[] { ("user/anna", 2), ("servers", 3), ("vpn", 1), ("settings", 6) })
+        foreach ((string page, int forms) in new[] { ("server/n1", 1), ("user/anna", 2), ("servers", 3), ("vpn", 1), ("settings", 6) })
         {
             await Page.ReadAsync($"location.hash = '{page}'");
             await Page.WaitAsync($"{Editors}.length === {forms} && !document.querySelector('[aria-busy]')");
@@ -95,6 +96,24 @@ internal sealed class FormTests : BrowserFleet
         await Page.TapAsync("Manage users");
         await Page.AnswerAsync("Save");
         Assert.That(Secret(SecretNames.Alerts), Does.Contain("read,users").And.Contain("\"tell\":[8]"));
+    }
+
+    private async Task EditServerAsync()
+    {
+        const string Title = "<b>Франкфурт</b>, 1";
+        await Page.ReadAsync("location.hash = 'server/n1'");
+        await Page.ShowsAsync("Show the last lines");
+        await Page.TapAsync("Edit…");
+        await Page.TypeAsync("Title", Title);
+        await CallAsync("PATCH", "servers/n1", """{ "country": "de" }""");
+        await Page.AnswerAsync("Save");
+        await Page.ShowsAsync(Title);
+        await Page.ShowsAsync("Germany");
+
+        await Page.TapAsync("Edit…");
+        await Page.TypeAsync("Country", " ");
+        await Page.AnswerAsync("Save");
+        Assert.That((Fleet.State.Nodes["n1"].Title, Fleet.State.Nodes["n1"].Profile.Country), Is.EqualTo((Title, "")));
     }
 
     private string? Secret(string name) => Fleet.ServicesOf(0).GetRequiredService<IFleetSecrets>().Read(name);

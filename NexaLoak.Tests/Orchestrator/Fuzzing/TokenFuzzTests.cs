@@ -6,6 +6,7 @@ using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Membership.Locations;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
@@ -30,6 +31,8 @@ public sealed class TokenFuzzTests
         ["join token"] = (Join, text => JoinToken.TryParse(text, out JoinToken? token) ? token : null),
         ["domain"] = (" VPN.ex\u00e4mple.com.", text => DomainName.TryParse(text, out string domain) ? domain : null),
         ["size"] = ("1.5 GB", text => ByteSize.Read(text)),
+        ["server title"] = ("Франкфурт 🚀", TypedTitle.Parse),
+        ["country"] = (" U.K. ", TypedCountry.Parse),
         ["SSH target"] = ("root@203.0.113.1:22", SshTarget.Parse),
         ["SSH key"] = ("AAAAC3NzaC1lZDI1NTE5AAAAIAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8g", SshPublicKey.Normalize),
         ["REALITY key"] = (Key, RealityKey.Parse),

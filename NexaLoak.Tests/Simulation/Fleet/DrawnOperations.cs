@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Features.Membership.Locations;
 using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Users;
@@ -47,6 +48,7 @@ internal static class DrawnOperations
         (LeavingOperations.Undrain, NameServer),
         (RelayOperations.EnableServer, NameRelay),
         (RelayOperations.DisableServer, NameRelay),
+        (LocationOperations.Update, EditServer),
     ];
 
     public static IEnumerable<ApiOperation> All => Table.Select(row => row.Operation).Distinct();
@@ -75,6 +77,14 @@ internal static class DrawnOperations
             ["action"] = "edit",
             ["names"] = new JsonArray(TypeUser(fleet, input), TypeUser(fleet, input)),
             ["groups"] = TypeGroups(input),
+        };
+
+    private static JsonObject EditServer(FleetData fleet, OperatorInput input) =>
+        new()
+        {
+            ["name"] = input.Type([.. fleet.Nodes.Keys]),
+            ["title"] = input.Type("Frankfurt", "Игры", "  "),
+            ["country"] = input.Type("de", "Finland", "  "),
         };
 
     private static JsonObject SetCertificate(FleetData fleet, OperatorInput input) =>

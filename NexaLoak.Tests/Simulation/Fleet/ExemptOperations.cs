@@ -28,7 +28,7 @@ internal static class ExemptOperations
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
             .. Because("The simulated engines cannot be stopped by hand.", "startVpnService stopVpnService restartVpnService"),
             .. Because("The simulated DNS provider has no proxy and no foreign records.", "setCdnName adoptDnsRecords"),
-            .. Because("The simulated servers have no country.", "updateCountry deleteCountry"),
+            .. Because("The simulated regions have no country.", "updateCountry deleteCountry"),
             .. Because(
                 "The simulation has no mesh or NAT.",
                 "enableMesh disableMesh updateMeshSettings setMeshCost setMeshLatency setMeshRoutes sendMeshMessage setEtherGuardConfig",

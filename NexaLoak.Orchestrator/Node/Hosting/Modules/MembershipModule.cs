@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Membership.Addresses;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Features.Membership.Locations;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Membership.Versions;
 using NexaLoak.Orchestrator.Features.Membership.Voting;
@@ -39,7 +40,7 @@ internal sealed class MembershipModule : IFeatureModule
     public void MapVoterRoutes(IEndpointRouteBuilder routes)
     {
         routes.MapLeaving();
-        routes.MapOperations(AddressOperations.Set);
+        routes.MapOperations(AddressOperations.Set, LocationOperations.Update);
     }
 
     private static void AddOwnAddress(IServiceCollection services, NodeConfiguration configuration) =>

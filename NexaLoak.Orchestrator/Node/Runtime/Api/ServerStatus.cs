@@ -57,6 +57,9 @@ internal sealed record ServerStatus
     /// <inheritdoc cref="Country"/>
     public string? Provider { get; init; }
 
+    /// <summary>The name of its location in users' apps; <c>null</c> for none.</summary>
+    public string? Title { get; init; }
+
     /// <summary>Users who are connected through it; <c>null</c> when nobody counts them.</summary>
     public int? Users { get; init; }
 

@@ -126,7 +126,8 @@ internal static class StatusOperations
             server.ReachedBy,
             server.NotReachedBy,
             server.BlockedFrom,
-            server.Entry
+            server.Entry,
+            server.Title
         );
 
     private static IncidentResponse ToResponse(IncidentStatus incident) =>

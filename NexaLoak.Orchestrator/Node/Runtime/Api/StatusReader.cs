@@ -186,6 +186,7 @@ internal sealed class StatusReader(
             DocumentVersion = fleet.DocumentUses.GetValueOrDefault(server.Name, DocumentUse.None).Version,
             Country = node?.Profile.Country.NullIfEmpty(),
             Provider = node?.Profile.Provider.NullIfEmpty(),
+            Title = node?.Title.NullIfEmpty(),
             Users = figures?.Users,
             Processor = vitals?.Processor / Whole,
             Memory = vitals?.Memory / Whole,

@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Features.Membership.Locations;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Upgrades;
 using NexaLoak.Orchestrator.Protos;
@@ -40,6 +41,13 @@ internal sealed class FleetTour : ITour
             new(StatusOperations.GetServer, N1) { Contains = "\"state\":\"drained\"" },
             new(LeavingOperations.Undrain, N1) { Contains = "\"drained\":false" },
             new(LeavingOperations.Undrain, Unknown, NotFound),
+            new(LocationOperations.Update, """{ "name": "n1", "title": "Bonn", "country": "Germany" }"""),
+            new(StatusOperations.GetServer, N1) { Contains = "\"title\":\"Bonn\"" },
+            new(LocationOperations.Update, """{ "name": "n1", "title": null }""") { Contains = "\"title\":null,\"country\":\"de\"" },
+            new(LocationOperations.Update, """{ "name": "n1", "country": "" }""") { Contains = "\"country\":null" },
+            new(LocationOperations.Update, """{ "name": "n1", "country": "xx" }""", Invalid),
+            new(LocationOperations.Update, """{ "name": "n9", "title": "Bonn" }""", NotFound),
+            new(LocationOperations.Update, N1, Invalid),
             new(EntryOperations.Enable, N1, Conflict),
             new(EntryOperations.Enable, Unknown, NotFound),
             new(EntryOperations.Disable, N1) { Contains = "\"entry\":false" },
@@ -71,7 +79,8 @@ internal sealed class FleetTour : ITour
             new(AccessOperations.DeleteToken, Shop, NotFound),
             new(AccessOperations.GetCaller) { Contains = "\"name\":\"test\"" },
             new(AccessOperations.ListAuditEntries, """{ "securityEvent": true }""") { Contains = "deleteToken (name=shop)" },
-            new(AccessOperations.ListAuditEntries, """{ "securityEvent": false }""") { Contains = "\"total\":2," },
+            new(AccessOperations.ListAuditEntries, """{ "securityEvent": false }""") { Contains = "\"total\":5," },
+            new(AccessOperations.ListAuditEntries) { Contains = "updateServer (name=n1, title=Bonn, country=Germany)" },
         ];
 
     private static IEnumerable<TourStep> Logins()

@@ -121,6 +121,8 @@ export type Operations = {
   "GET /servers/{name}": { scope: "read"; request: { name: string }; response: Server };
   "DELETE /servers/{name}": { scope: "operate"; request: { name: string; seized?: boolean; waitSeconds?: number; signature?: string };
     response: ServerRemoval };
+  "PATCH /servers/{name}": { scope: "operate"; request: { name: string; title?: string | null; country?: string | null };
+    response: ServerLocation };
   "POST /servers/{name}/drain": { scope: "operate"; request: { name: string }; response: Drain };
   "PUT /servers/{name}/entry": { scope: "admin"; request: { name: string }; response: Entry };
   "DELETE /servers/{name}/entry": { scope: "admin"; request: { name: string }; response: Entry };
@@ -325,8 +327,8 @@ export type LiveRentedStatus = { name: string; place: string; stage: string; sin
 export type LiveServerStatus = { id: string; address: string; ipv6: string | null; role: string | null; raftAddress: string | null;
     fleetAddress: string | null; state: string; since: string | null; published: boolean; byHand: boolean; why: string;
     through: ReadonlyArray<string>; entry: boolean; leaving: boolean; relays: boolean; documentVersion: number; country: string | null;
-    provider: string | null; users: number | null; processor: number | null; memory: number | null; responseMs: number | null;
-    megabitsPerSecond: number | null; term: number | null; logIndex: number | null; endToEnd: string | null;
+    provider: string | null; title: string | null; users: number | null; processor: number | null; memory: number | null;
+    responseMs: number | null; megabitsPerSecond: number | null; term: number | null; logIndex: number | null; endToEnd: string | null;
     blockedFrom: ReadonlyArray<string> | null; reachedBy: ReadonlyArray<string>; notReachedBy: ReadonlyArray<string> };
 export type LiveStatus = { servedBy: string; otherDashboards: ReadonlyArray<string>; verdict: LiveVerdictStatus;
     problems: ReadonlyArray<LiveVerdictStatus>; raft: LiveVotesStatus; servers: ReadonlyArray<LiveServerStatus>; vpn: LiveVpnStatus;
@@ -413,9 +415,10 @@ export type Server = { name: string; address: string | null; ipv6Address: string
     published: boolean; reason: string | null; country: string | null; provider: string | null; connectedUsers: number | null;
     cpuUsage: number | null; memoryUsage: number | null; latencyMs: number | null; megabitsPerSecond: number | null;
     reachableFrom: ReadonlyArray<string>; unreachableFrom: ReadonlyArray<string>; blockedFrom: ReadonlyArray<string> | null;
-    entry: boolean | null };
+    entry: boolean | null; title: string | null };
 export type ServerAddressList = { servers: ReadonlyArray<NamedAddress> };
 export type ServerConfirmation = { all: boolean; confirmed: ReadonlyArray<string> };
+export type ServerLocation = { name: string; title: string | null; country: string | null; countryFromConfig: boolean };
 export type ServerLog = { name: string; lines: ReadonlyArray<string> };
 export type ServerPage = { items: ReadonlyArray<Server>; total: number; nextCursor: string | null };
 export type ServerRemoval = { name: string; seized: boolean; waitSeconds: number; removalAt: string; otherPublishedServers: number };

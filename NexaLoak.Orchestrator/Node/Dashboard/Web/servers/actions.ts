@@ -8,6 +8,7 @@ import { ask } from "../ui/task.js";
 import { button, copyable, paragraph } from "../ui/widgets.js";
 import { setAddresses } from "./addresses.js";
 import { orderServer } from "./clouds.js";
+import { editLocation } from "./location.js";
 
 /** The buttons of a server's page. The fleet checks each action in a dry run before it is confirmed. */
 export function serverActions(fleet: Fleet, server: LiveServerStatus): Child {
@@ -20,6 +21,7 @@ export function serverActions(fleet: Fleet, server: LiveServerStatus): Child {
       title: isAway && t("Without a leader the fleet accepts no changes"),
     });
   return [
+    offer(t("Edit"), () => editLocation(server)),
     state === "drained" ? offer(t("Undrain"), undrain) : offer(t("Drain"), drain),
     offer(t("Restart the VPN"), restart),
     !through.length && offer(relays ? t("Stop relaying") : t("Use as a relay"), task => setRelay(task, name, !relays)),

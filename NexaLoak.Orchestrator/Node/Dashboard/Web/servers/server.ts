@@ -48,6 +48,7 @@ function serverFacts(server: LiveServerStatus): Child {
       ["IPv6", server.ipv6 && isolated(server.ipv6)],
       [t("Role"), roleText(server)],
       [t("In this state since"), server.since && moment(server.since)],
+      [t("Title"), server.title && isolated(server.title)],
       [t("Country"), server.country && countryName(server.country)],
       [t("Provider"), server.provider],
       [t("Relayed through"), server.through.join(", ")],

@@ -44,13 +44,13 @@ function countryRows(fleet: Fleet, country: string): Child {
 }
 
 function serverRow(fleet: Fleet, server: LiveServerStatus): HTMLElement {
-  const { id, address, role, published, byHand, through } = server;
+  const { id, title, address, role, published, byHand, through } = server;
   const { users, processor, megabitsPerSecond, responseMs } = measurementsOf(server);
   const load = (share: number) => make("span", { class: "with-icon" }, bar(share), make("span", {}, percent(share)));
   const measured = (value: number | null | undefined, format: (value: number) => Child) => value == null ? "–" : format(value);
   return make("tr", { id: `row/${id}` },
     make("th", { scope: "row" }, linkTo(id), " ", role !== "voter" && make("small", { class: "quiet" }, roleText(server)),
-      note(isolated(address))),
+      title && note(isolated(title)), note(isolated(address))),
     cell([stateBadge(server), briefReason(fleet, server)]),
     cell(measured(users, number), "number"),
     cell(measured(processor, load), "wide number"),

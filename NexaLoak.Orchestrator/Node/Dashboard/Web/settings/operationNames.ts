@@ -16,6 +16,7 @@ export const operationNames: Record<string, [action: string] | [topic: string, a
   drainServer: [t("Drained a server")],
   undrainServer: [t("Undrained a server")],
   createJoinToken: [t("Invited a server")],
+  updateServer: [t("Server"), t("Edit")],
   removeServer: [t("Server"), t("Remove")],
   confirmServers: [t("Servers"), t("Trust")],
   setServerAddresses: [t("Set addresses")],
