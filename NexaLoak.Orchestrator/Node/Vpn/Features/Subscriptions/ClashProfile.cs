@@ -20,7 +20,7 @@ internal static partial class ClashProfile
             .With("mixed-port", hasLocalProxy ? 7890 : null).ToJsonString(ReadableJson.Options),
         halves => string.Concat(halves.Groups[1].Captures.Concat(halves.Groups[2].Captures).Select(half => (char)ushort.Parse(half.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture))));
 
-    private static JsonObject Of(ProfilePlan plan, FailoverMode mode, bool isStash) => new()
+    private static JsonObject Of(ProfilePlan plan, FailoverMode mode, bool isStash) => new JsonObject
     {
         ["mode"] = "rule",
         ["ipv6"] = true,
@@ -40,6 +40,13 @@ internal static partial class ClashProfile
             .Concat(plan.Direct.Networks.Select(NetworkRule))
             .Append($"MATCH,{ProfilePlan.Selector}")
             .ToJson(),
+    }.With("sniffer", isStash ? null : Ipv6Sniffer());
+
+    // A program with its own resolver connects to a site's IPv6 address, which the server may not reach. This sends the name instead.
+    private static JsonObject Ipv6Sniffer() => new()
+    {
+        ["enable"] = true, ["override-destination"] = true, ["skip-dst-address"] = new JsonArray("0.0.0.0/0"),
+        ["sniff"] = new JsonObject { ["TLS"] = new JsonObject(), ["HTTP"] = new JsonObject() },
     };
 
     private static string NetworkRule(string network) => $"{(network.Contains(':') ? "IP-CIDR6" : "IP-CIDR")},{network},DIRECT";

@@ -61,11 +61,11 @@ internal static class SingBoxRouting
 
         yield return Action("sniff");
         yield return new JsonObject { ["outbound"] = Direct }.With("domain_suffix", plan.Direct.Domains);
-        if (plan.Direct.Networks.Count > 0)
-        {
-            yield return Action("resolve").With("server", Remote).With("strategy", "prefer_ipv4");
-            yield return DirectNetworks(plan);
-        }
+
+        // The operator's networks need a site's address. So does UDP: Xray's replies name it, and sing-box must map it to the placeholder.
+        string network = plan.Direct.Networks.Count > 0 ? "" : "udp";
+        yield return Action("resolve").With("network", network).With("server", Remote).With("strategy", "prefer_ipv4");
+        yield return DirectNetworks(plan);
     }
 
     private static JsonObject DirectNetworks(ProfilePlan plan) =>

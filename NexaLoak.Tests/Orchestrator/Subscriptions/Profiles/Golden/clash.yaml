@@ -337,5 +337,16 @@
     "IP-CIDR6,2001:db8:1::/48,DIRECT",
     "MATCH,proxy"
   ],
+  "sniffer": {
+    "enable": true,
+    "override-destination": true,
+    "skip-dst-address": [
+      "0.0.0.0/0"
+    ],
+    "sniff": {
+      "TLS": {},
+      "HTTP": {}
+    }
+  },
   "mixed-port": 7890
 }
