@@ -151,6 +151,20 @@ internal sealed partial class ClientAppTests
         Assert.That(profile["mixed-port"] is not null, Is.EqualTo(hasPort));
     }
 
+    [TestCase("clash.meta/v1.19.2", false, false)]
+    [TestCase("mihomo/1.19.13", true, false)]
+    [TestCase("Sparkle/1.6 mihomo/1.19.22", true, true)]
+    [TestCase("ClashMetaForAndroid/2.11.15.Meta", false, false)]
+    [TestCase("clash-verge/v2.4.0", false, false)]
+    [TestCase("clash-verge/v2.5.0", true, true)]
+    [TestCase("OpenClash/0.46", true, true)]
+    public void An_old_mihomo_gets_no_entry_that_it_lacks(string agent, bool hasEncryption, bool hasXhttp)
+    {
+        ClientServer[] entries = [Tls, Tls with { Encryption = "mlkem768x25519plus" }, Tls with { Network = "xhttp" }];
+
+        Assert.That(entries.Select(FormatFor(agent).Core!.CanUse), Is.EqualTo([true, hasEncryption, hasXhttp]));
+    }
+
     [Test]
     public void Apps_that_get_different_answers_have_different_cache_keys()
     {

@@ -40,7 +40,12 @@ public sealed class ClientMatrixTests
         IReadOnlyList<string> printed = await node.RunAsync("users", "add", "anna");
         Handout whole = await node.SubscribeAsync(printed[0]);
         string id = new Uri(whole.Links.First(link => link.StartsWith("vless:", StringComparison.Ordinal))).UserInfo;
-        Handout handout = Derive(engine, await File.ReadAllTextAsync(node.Document), node.PortFor(MatrixNode.ServicePort), id);
+
+        // It prints "Mihomo Meta v1.19.2 linux …", and sends that version in its user agent.
+        string agent = cores[0].IsClash
+            ? $"clash.meta/{(await ProgramRun.RunCommandAsync([cores[0].Program, "-v"])).Text.Split(' ')[2]}"
+            : "";
+        Handout handout = Derive(engine, await File.ReadAllTextAsync(node.Document), node.PortFor(MatrixNode.ServicePort), id, agent);
         Assert.That(whole.Links.Select(WithoutTitle), Is.SupersetOf(handout.Links.Select(WithoutTitle)), "the node serves these entries");
         Assert.That(whole.Links, Has.Count.GreaterThan(handout.Links.Count), "there are entries by name");
         string[] links = [.. printed.Where(line => line.Split("://") is [not "https", _])];
@@ -105,7 +110,7 @@ public sealed class ClientMatrixTests
 
     private static string WithoutTitle(string link) => LinkImporter.Import(link).With("tag", "any").ToJsonString();
 
-    private static Handout Derive(string engine, string config, int port, string id)
+    private static Handout Derive(string engine, string config, int port, string id, string clashAgent = "")
     {
         JsonObject root = OperatorDocument.Parse(config, engine).ToJson();
         Placeholders.Fill(root, name => name switch
@@ -127,7 +132,7 @@ public sealed class ClientMatrixTests
             "n1",
             ServerEngine.Of(Enum.Parse<EngineKind>(engine, ignoreCase: true), engine == "xray" ? "26.7.28" : "4.34.0")
         );
-        return Handout.WithEach(servers, DirectSites.In(root));
+        return Handout.WithEach(servers, DirectSites.In(root), clashAgent);
     }
 
     // Only the entries that differ are tried again, so each one that passes downloads once.

@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -26,14 +27,15 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
         SingBox["outbounds"]!.AsArray().OfType<JsonObject>().Where(outbound => outbound["server"] is not null);
 
     /// <summary>A subscription with a numbered location for each entry, because a profile has only some entries of a location.</summary>
-    public static Handout WithEach(IReadOnlyList<ClientServer> entries, DirectSites direct)
+    public static Handout WithEach(IReadOnlyList<ClientServer> entries, DirectSites direct, string clashAgent)
     {
         ClientServer[] apart = [.. entries.Select((entry, index) => entry with { Location = $"{index:00} {entry.Title}" })];
+        SubscriptionFormat clash = SubscriptionForms.For(new SubscriptionQuery("") { Form = "clash", Agent = clashAgent })!;
         return new Handout(
             [.. entries.Select(ClientLinks.Of)],
             XrayProfile.Of(apart, direct),
             SingBoxProfile.Of(apart, direct),
-            JsonNode.Parse(ClashProfile.Write(apart, direct))!.AsObject()
+            JsonNode.Parse(ClashProfile.Write(apart, direct, core: clash.Core))!.AsObject()
         );
     }
 

@@ -34,10 +34,16 @@ internal static partial class SubscriptionForms
             SubscriptionForm.SingBox => new(form.Value, ClientCore.SingBox with { Version = SingBoxVersion(query.Agent) }),
             SubscriptionForm.Clash when core == ClientCore.Stash || (name == "stash" && app is null) =>
                 new(form.Value, ClientCore.Stash),
-            SubscriptionForm.Clash => new(form.Value, ClientCore.Clash, app?.NeedsLocalProxy ?? true),
+            SubscriptionForm.Clash => new(
+                form.Value, ClientCore.Clash with { Version = MihomoVersion(query.Agent, app, version) }, app?.NeedsLocalProxy ?? true),
             _ => new(form.Value, Core: null),
         };
     }
+
+    private static Version? MihomoVersion(string agent, ClientApp? app, Version? version) =>
+        Mihomo().Match(agent) is { Success: true } match ? Version.Parse(match.Groups[1].ValueSpan)
+        : version is not null && version < app?.OldMihomoBefore ? MihomoVersions.Oldest
+        : null;
 
     // Only the official apps report the version of their own core. A prerelease may lack an option of that version.
     private static Version? SingBoxVersion(string agent) =>
@@ -45,4 +51,7 @@ internal static partial class SubscriptionForms
 
     [GeneratedRegex(@"\ASF[AILMTW](?:/[^;]*; | \()sing-box ([0-9]{1,4}\.[0-9]{1,4})\.[0-9]+[;)]")]
     private static partial Regex OfficialSingBox();
+
+    [GeneratedRegex(@"(?:\A| )(?:mihomo|clash\.meta)/v?(1\.[0-9]{2,4}\.[0-9]{1,4})(?: |\z)")]
+    private static partial Regex Mihomo();
 }

@@ -17,6 +17,9 @@ internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm
     /// <summary>Its first version with each version of Xray that matters, the newest first; empty if they are unknown.</summary>
     public IReadOnlyList<(Version App, Version Xray)> XraySince { get; init; } = [];
 
+    /// <summary>Its versions before this one have a mihomo without VLESS encryption and XHTTP; <c>null</c> if that is unknown.</summary>
+    public Version? OldMihomoBefore { get; init; }
+
     /// <summary>Whether its profile must open a local proxy, through which other programs on the device can find the server.</summary>
     public bool NeedsLocalProxy { get; init; } = true;
 

@@ -101,12 +101,14 @@ internal static class ClientApps
         new("Clash Meta", ClientCore.Clash, SubscriptionForm.Clash, "ClashMetaForAndroid")
         {
             NeedsLocalProxy = false,
+            OldMihomoBefore = new Version(2, 11, 16),
             Downloads = GitHub("MetaCubeX/ClashMetaForAndroid", Android),
             Import = ClashImport("clash"),
             UpdateAdvice = text => text.UpdateInSettings,
         },
         new("Clash Verge", ClientCore.Clash, SubscriptionForm.Clash, "clash-verge")
         {
+            OldMihomoBefore = new Version(2, 4, 1),
             Downloads = GitHub("clash-verge-rev/clash-verge-rev", WindowsPC, MacOS, Linux),
             Import = ClashImport("clash"),
         },

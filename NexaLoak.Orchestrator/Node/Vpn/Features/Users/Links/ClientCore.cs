@@ -36,7 +36,12 @@ internal sealed record ClientCore(string Name, Func<ClientServer, string?> WhyNo
     public bool IsOldXray => IsXray && Version is not null && Version < XrayVersions.CurrentReality;
 
     /// <summary>Whether it can use an entry.</summary>
-    public bool CanUse(ClientServer server) => WhyNot(server) is null && !(IsOldXray && Version < XrayVersions.NeededFor(server));
+    public bool CanUse(ClientServer server) => WhyNot(server) is null && !IsTooOldFor(server);
+
+    private bool IsTooOldFor(ClientServer server) =>
+        IsOldXray
+            ? Version < XrayVersions.NeededFor(server)
+            : Name == Clash.Name && Version is not null && Version < MihomoVersions.NeededFor(server);
 
     private static string? WhyNotXray(ClientServer server) =>
         server switch
