@@ -55,9 +55,9 @@ public sealed class ServerOrderTests
     [TestCase(Strategy.RoundRobin)]
     [TestCase(Strategy.LeastConnections)]
     [TestCase(Strategy.WeightedLatency)]
-    public void A_profile_keeps_its_order_whatever_the_strategy_and_whichever_server_is_known_to_work(int strategy)
+    public void A_profile_keeps_its_order_despite_a_strategy_a_restart_and_a_server_that_is_known_to_work(int strategy)
     {
-        FleetData later = Fleet((3, ReachClass.Ok));
+        FleetData later = Fleet((3, ReachClass.Ok)) with { RestartDrains = ["n2"] };
         later = later with { Pools = later.Pools with { Pools = later.Pools.Pools.SetItem("", new("", "", 0, 0, (Strategy)strategy)) } };
 
         Assert.That(Orders(later), Is.EqualTo(Orders(Fleet())));

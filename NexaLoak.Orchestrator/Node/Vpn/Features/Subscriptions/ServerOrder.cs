@@ -20,7 +20,7 @@ internal static class ServerOrder
     /// <summary>The servers for a user who asks from a network.</summary>
     /// <remarks>
     /// An app with <paramref name="hasFailover"/> moves to the first server at each update. Its order therefore ignores what changes while
-    /// all servers work: the strategy's measurements, and whether other users of the network happen to use a server.
+    /// all servers work: the strategy's measurements, whether other users of the network happen to use a server, and a short restart.
     /// </remarks>
     public static IReadOnlyList<OrderedServer> For(
         FleetData fleet, FleetUser user, string network, string country, long nowUnixMs, bool hasFailover = false)
@@ -41,6 +41,7 @@ internal static class ServerOrder
 
             // Banned in one country is not banned in the next.
             UnassignReason.Banned => keepsBanned || server.Obstacle == ReachClass.Ok || server.Relays.Count > 0,
+            UnassignReason.Drained => hasFailover && !fleet.Server(server.Node).IsDrained,
             _ => false,
         })];
 
@@ -81,7 +82,8 @@ internal static class ServerOrder
     // First, so that every app's group of servers has it. For a user who is known to be in another country it is a detour.
     private static int RankOfEntry(OrderedServer entry, string country) =>
         entry.Obstacle is ReachClass.Ok or ReachClass.Unknown
-        && (country.Length == 0 || CountryCodes.Of(entry.Node.Profile.Country) is var own && (own is "" || own == CountryCodes.Of(country)))
+        && (country.Length == 0
+            || CountryCodes.Of(entry.Node.Profile.Country) is var own && (own is "" || CountryCodes.IsSameCountry(own, country)))
             ? -1
             : Last;
 }
