@@ -45,6 +45,7 @@ internal static class ServerEditCommand
         string country = server.Country ?? "(none)";
         string name = CountryCodes.NameOf(server.Country ?? "");
         return $"Saved {server.Name}. Apps show the change when they next update the subscription.\n"
+            + "Users who had selected this location under another name must then select it again.\n"
             + $"title    {server.Title ?? "(none)"}\n"
             + $"country  {country}{(name.Length > 0 ? $" ({name})" : "")}{(server.CountryFromConfig ? ", from its configuration" : "")}";
     }
