@@ -31,6 +31,13 @@ public sealed class LocationNameTests
     }
 
     [Test]
+    public void Links_of_one_location_can_be_told_apart() =>
+        Assert.That(
+            DefaultEntries.Of(1)[..6].Select(Locations.TitleOf).Select(new UniqueTitles().Add),
+            Is.EqualTo(["Server 1", "Server 1 XHTTP", "Server 1 (2)", "Server 1 reserve", "Server 1 Hysteria2 reserve", "Any server"])
+        );
+
+    [Test]
     public void An_internal_name_is_not_shown() => Assert.That(Locations.Numbered("hetzner-cheap"), Does.Match(@"^Server \d{4}$"));
 
     [Test]

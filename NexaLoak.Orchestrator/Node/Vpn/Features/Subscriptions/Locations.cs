@@ -45,6 +45,15 @@ internal static class Locations
     }
 
     /// <summary>The title of an entry. Each format numbers the repeated ones.</summary>
-    public static string TitleOf(ClientServer entry) =>
-        (entry.Location.Length > 0 ? entry.Location : Anywhere) + (entry.IsIpv6 ? " IPv6" : "") + (entry.IsReserve ? " reserve" : "");
+    public static string TitleOf(ClientServer entry)
+    {
+        string transport = entry.Network switch
+        {
+            "tcp" => "",
+            "hysteria" => " Hysteria2",
+            _ => $" {entry.Network.ToUpperInvariant()}",
+        };
+        string location = entry.Location.Length > 0 ? entry.Location : Anywhere;
+        return location + (entry.IsIpv6 ? " IPv6" : "") + transport + (entry.IsReserve ? " reserve" : "");
+    }
 }
