@@ -132,6 +132,7 @@ internal sealed partial class ClientAppTests
             .Where(outbound => observed.Any(prefix => $"{outbound!["tag"]}".StartsWith(prefix, StringComparison.Ordinal)))
             .Select(outbound => $"{outbound!["protocol"]}");
 
+        Assert.That(config.ToJsonString(), Does.Contain(":8443"), "a reserve");
         Assert.That(probed, Is.Not.Empty.And.All.EqualTo(isCurrent ? "loopback" : "vless"));
         Assert.That(config.ToJsonString().Contains("reality", StringComparison.Ordinal), Is.EqualTo(isCurrent));
     }

@@ -45,7 +45,7 @@ internal static class XrayFailover
         ClientServer[] probed = [.. members.Where(member => !member.IsReserve).Take(isFast ? members.Count : PlainMembers)];
         ClientServer? last = members
             .Except(probed)
-            .MinBy(member => (member is not { IsByName: true, IsReserve: false }, member.ServerName == probed[0].ServerName));
+            .MinBy(member => (!member.IsReserve, !member.IsByName, member.ServerName == probed[0].ServerName));
         string[] outbounds = [.. probed.Select((member, index) => routing.AddServer(member, $"{index + 1:00}"))];
 
         // Selectors match prefixes, so the first member counts as working while either copy passes its probe.
