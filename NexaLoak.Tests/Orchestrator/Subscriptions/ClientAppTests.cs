@@ -144,7 +144,7 @@ internal sealed partial class ClientAppTests
     {
         SubscriptionFormat format = FormatFor(agent, "clash");
         JsonNode profile = JsonNode.Parse(
-            ClashProfile.Write(DefaultEntries.Of(1), DirectSites.None, core: format.Core, hasLocalProxy: format.NeedsLocalProxy)
+            ClashProfile.Write(DefaultEntries.Of(1), DirectSites.None, core: format.Core, hasLocalProxy: !format.ManagesCore)
         )!;
 
         JsonNode hysteria = profile["proxies"]!.AsArray().First(proxy => (string?)proxy!["type"] == "hysteria2")!;

@@ -137,6 +137,8 @@ internal sealed partial class ProfileApp : IAsyncDisposable
                 ["listen_port"] = SingBoxPort,
             }
         );
+        config.Remove("experimental");
+        config["log"] = new JsonObject { ["level"] = "info" };
         config["route"] = new JsonObject { ["final"] = config["route"]!["final"]!.DeepClone() };
         JsonNode[] outbounds = [.. config["outbounds"]!.AsArray().OfType<JsonNode>()];
         JsonNode[] groups = Array.FindAll(outbounds, outbound => (string?)outbound["type"] == "urltest");

@@ -56,6 +56,7 @@ internal sealed record Core(string Name, string Program)
         }
         else if (IsSingBox)
         {
+            root.Remove("experimental");
             root["route"]!["auto_detect_interface"] = false;
             JsonArray resolvers = root["dns"]!["servers"]!.AsArray();
             const string Hosts = """{ "site.test": "198.51.100.1", "notbank.test": "198.51.100.1", "listed.example": "203.0.113.9" }""";

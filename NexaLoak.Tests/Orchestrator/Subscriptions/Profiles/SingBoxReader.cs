@@ -91,7 +91,8 @@ internal static class SingBoxReader
         Assert.That((string)route["final"]!, Is.AnyOf(tags));
         foreach (JsonObject rule in Objects(route["rules"]))
         {
-            Fields(rule, "port", "network", "ip_is_private", "domain_suffix", "ip_cidr", "action", "outbound", "no_drop", "server", "strategy");
+            Fields(
+                rule, "port", "network", "ip_is_private", "domain_suffix", "ip_cidr", "action", "outbound", "no_drop", "server", "strategy");
             Assert.That((string?)rule["outbound"] ?? tags[0], Is.AnyOf(tags));
             Assert.That((string?)rule["action"] ?? "route", Is.AnyOf("route", "sniff", "hijack-dns", "reject", "resolve"));
         }

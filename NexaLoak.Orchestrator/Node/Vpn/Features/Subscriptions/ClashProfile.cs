@@ -23,6 +23,7 @@ internal static partial class ClashProfile
     private static JsonObject Of(ProfilePlan plan, FailoverMode mode, bool isStash) => new JsonObject
     {
         ["mode"] = "rule",
+        ["profile"] = new JsonObject { ["store-fake-ip"] = true, ["store-selected"] = true },
         ["ipv6"] = true,
         ["dns"] = isStash ? StashDns(plan) : Dns(plan.Direct),
         ["proxies"] = new JsonArray([.. plan.Servers.Select(Describe).Select(proxy => isStash ? ForStash(proxy) : proxy)]),

@@ -20,12 +20,15 @@ internal static class SingBoxProfile
     /// <param name="direct">The operator's list.</param>
     /// <param name="mode">How often the app probes.</param>
     /// <param name="version">The version of the app's core, if it is known.</param>
+    /// <param name="opensCache">Whether the profile must open the cache file. The official apps always do.</param>
     public static JsonObject Of(
-        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, Version? version = null)
+        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, Version? version = null,
+        bool opensCache = true)
     {
         ProfilePlan plan = ProfilePlan.For(ClientCore.SingBox, servers, direct, mode);
         return new JsonObject
         {
+            ["log"] = new JsonObject { ["level"] = "warn" },
             ["dns"] = SingBoxRouting.Dns(plan),
             ["inbounds"] = new JsonArray(new JsonObject
             {
@@ -44,16 +47,19 @@ internal static class SingBoxProfile
             ]),
             ["route"] = SingBoxRouting.Route(plan),
 
-            // The apps always have a cache file. Programs that keep a placeholder address then survive a restart of the tunnel.
-            ["experimental"] = new JsonObject { ["cache_file"] = new JsonObject { ["store_fakeip"] = true } },
+            // Programs that keep a placeholder address then survive a restart of the tunnel.
+            ["experimental"] = new JsonObject
+            {
+                ["cache_file"] = new JsonObject { ["store_fakeip"] = true }.With("enabled", opensCache ? true : null),
+            },
         };
     }
 
-    // sing-box skips a success that is younger than the interval, so it probes every 40 s, or 8 s. A probe that hangs takes 15 s more.
+    // sing-box skips a success that is younger than the interval, so it probes every 36 s, or 8 s. A probe that hangs takes 15 s more.
     // It stops probing after the idle timeout, and begins again with the next request.
     private static JsonObject Failover(string name, IReadOnlyList<ClientServer> members, FailoverMode mode)
     {
-        (string interval, string idle) = mode == FailoverMode.Fast ? ("4s", "2m") : ("20s", "1m");
+        (string interval, string idle) = mode == FailoverMode.Fast ? ("4s", "2m") : ("18s", "1m");
         return new JsonObject
         {
             ["type"] = "urltest", ["tag"] = name, ["outbounds"] = members.Select(server => server.Title).ToJson(),

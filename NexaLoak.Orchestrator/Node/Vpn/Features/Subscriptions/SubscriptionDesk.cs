@@ -90,10 +90,11 @@ internal sealed class SubscriptionDesk(
             SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),
             SubscriptionForm.SingBox => (
                 "application/json; charset=utf-8",
-                SingBoxProfile.Of(servers, config.Direct, config.Failover, format.Core?.Version).ToJsonString(Readable)),
+                SingBoxProfile.Of(servers, config.Direct, config.Failover, format.Core?.Version, opensCache: !format.ManagesCore)
+                    .ToJsonString(Readable)),
             SubscriptionForm.Clash => (
                 "text/yaml; charset=utf-8",
-                ClashProfile.Write(servers, config.Direct, config.Failover, format.Core, format.NeedsLocalProxy)),
+                ClashProfile.Write(servers, config.Direct, config.Failover, format.Core, hasLocalProxy: !format.ManagesCore)),
 
             // Indentation would double its size.
             SubscriptionForm.Xray => (

@@ -14,6 +14,7 @@ internal static partial class SubscriptionForms
         ClientApp? app = ClientApps.Find(query.Agent);
         Version? version = UserAgent.Parse(query.Agent).Version;
         ClientCore? core = app is null ? ClientCore.Xray : app.CoreFor(version);
+        bool managesCore = app is { ManagesCore: true };
         string name = query.Form.ToLowerInvariant().Replace('_', '-');
         SubscriptionForm? form = name switch
         {
@@ -31,11 +32,11 @@ internal static partial class SubscriptionForms
             null => null,
             SubscriptionForm.Links => new(form.Value, core),
             SubscriptionForm.Xray => new(form.Value, core is { IsXray: true } ? core : ClientCore.Xray),
-            SubscriptionForm.SingBox => new(form.Value, ClientCore.SingBox with { Version = SingBoxVersion(query.Agent) }),
+            SubscriptionForm.SingBox => new(form.Value, ClientCore.SingBox with { Version = SingBoxVersion(query.Agent) }, managesCore),
             SubscriptionForm.Clash when core == ClientCore.Stash || (name == "stash" && app is null) =>
                 new(form.Value, ClientCore.Stash),
             SubscriptionForm.Clash => new(
-                form.Value, ClientCore.Clash with { Version = MihomoVersion(query.Agent, app, version) }, app?.NeedsLocalProxy ?? true),
+                form.Value, ClientCore.Clash with { Version = MihomoVersion(query.Agent, app, version) }, managesCore),
             _ => new(form.Value, Core: null),
         };
     }

@@ -1,5 +1,9 @@
 {
   "mode": "rule",
+  "profile": {
+    "store-fake-ip": true,
+    "store-selected": true
+  },
   "ipv6": true,
   "dns": {
     "enable": true,

@@ -20,8 +20,8 @@ internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm
     /// <summary>Its versions before this one have a mihomo without VLESS encryption and XHTTP; <c>null</c> if that is unknown.</summary>
     public Version? OldMihomoBefore { get; init; }
 
-    /// <summary>Whether its profile must open a local proxy, through which other programs on the device can find the server.</summary>
-    public bool NeedsLocalProxy { get; init; } = true;
+    /// <summary>Whether it gives its core a tunnel and a cache, so that the profile need not open a local proxy or a file.</summary>
+    public bool ManagesCore { get; init; }
 
     /// <summary>Its official download pages. The page offers it only for these systems.</summary>
     public IReadOnlyList<(ClientSystem System, string Url)> Downloads { get; init; } = [];

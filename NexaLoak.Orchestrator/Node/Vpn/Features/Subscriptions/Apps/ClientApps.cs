@@ -93,14 +93,15 @@ internal static class ClientApps
             Import = (url, title) => $"shadowrocket://add/{url}#{title}",
             UpdateAdvice = text => text.UpdateInSettings,
         },
-        new("sing-box", ClientCore.SingBox, SubscriptionForm.SingBox, "SFA", "SFI", "SFL", "SFM", "SFT", "SFW", "sing-box", "singbox")
+        new("sing-box", ClientCore.SingBox, SubscriptionForm.SingBox, "SFA", "SFI", "SFL", "SFM", "SFT", "SFW")
         {
+            ManagesCore = true,
             Downloads = [Play("io.nekohasekai.sfa")],
             Import = (url, title) => $"sing-box://import-remote-profile?url={EscapeDataString(url)}#{title}",
         },
         new("Clash Meta", ClientCore.Clash, SubscriptionForm.Clash, "ClashMetaForAndroid")
         {
-            NeedsLocalProxy = false,
+            ManagesCore = true,
             OldMihomoBefore = new Version(2, 11, 16),
             Downloads = GitHub("MetaCubeX/ClashMetaForAndroid", Android),
             Import = ClashImport("clash"),
@@ -123,6 +124,7 @@ internal static class ClientApps
             Import = ClashImport("stash"),
             UpdateAdvice = text => text.UpdateInSettings,
         },
+        new("sing-box without an app", ClientCore.SingBox, SubscriptionForm.SingBox, "sing-box", "singbox"),
         new("Karing", ClientCore.SingBox, SubscriptionForm.SingBox, "Karing"),
         new("NekoBox", ClientCore.SingBox, SubscriptionForm.Links, "NekoBox"),
         new("Outline", Core: null, SubscriptionForm.Outline, "Outline", "ssconf"),
