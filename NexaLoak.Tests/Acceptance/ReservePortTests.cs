@@ -1,3 +1,4 @@
+using NexaLoak.Benchmarks.Phones.Device;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
@@ -11,7 +12,6 @@ public sealed class ReservePortTests
     [Test]
     public async Task Up_names_a_closed_reserve_and_Hysteria2_works_at_a_second_address()
     {
-        Prerequisites.Program("iptables");
         await using World world = await World.StartAsync();
         SmallFleet fleet = await SmallFleet.CreateAsync(world);
         Server server = fleet.Servers[0];
@@ -29,11 +29,9 @@ public sealed class ReservePortTests
             links => links.Contains("hysteria2://", StringComparison.Ordinal),
             "the subscription has Hysteria2"
         );
-        using var device = new UserDevice(world, "xray", fleet.Subscription, number: 1);
-        await device.ConnectAsync();
-        await device.BlockAsync("-p tcp");
-        await device.BlockAsync($"--source {server.Address}");
-        Assert.That(await device.LoadPageAsync(), Is.EqualTo(server.Address));
+        await using Phone phone = await Phone.StartAsync(new PhoneOptions(await world.AddCarrierAsync(), App.Xray, fleet.Subscription));
+        phone.Line.Firewall.Drop(flow => flow.IsTcp || $"{flow.Remote.Address}" == server.Address);
+        Assert.That(await phone.LoadPageAsync(), Is.EqualTo(server.Address));
         await server.WaitForStatusAsync("All well");
     }
 

@@ -1,7 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Globalization;
 using System.Net;
 using System.Text;
+using NexaLoak.Benchmarks.Phones.Network;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 
@@ -109,6 +111,14 @@ internal sealed class World : IAsyncDisposable
     /// <summary>Waits until the domain has exactly these IPv6 addresses, which are sorted.</summary>
     public Task WaitForIpv6Async(params string[] expected) => Eventually.UntilAsync(
         () => ResolveAsync(type: "AAAA"), found => found.SequenceEqual(expected), $"DNS has {string.Join(", ", expected)}");
+
+    /// <summary>Lets the gateway route between the servers and phones. Call it once. The world has no DoH, so only Xray works.</summary>
+    public async Task<Carrier> AddCarrierAsync()
+    {
+        var gateway = new NetworkNamespace(int.Parse(_process.Text, CultureInfo.InvariantCulture));
+        await gateway.RunAsync("sysctl -qw net.ipv4.ip_forward=1");
+        return new Carrier(gateway, _ => "203.0.113.254", await RunAsync("cat", $"{Files}/ca.crt"), () => "http://site.test/");
+    }
 
     /// <summary>Starts a program of the host on the world's network, outside all servers.</summary>
     public ProgramRun Start(params string[] command) => ProgramRun.StartTree(Enter(command));
