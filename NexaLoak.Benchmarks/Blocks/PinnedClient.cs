@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json.Nodes;
+using NexaLoak.Benchmarks.Phones.Device;
 using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Processes;
@@ -21,35 +21,31 @@ internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser
 
     private readonly Queue<SocketsHttpHandler> _open = [];
     private ChildProcess? _xray;
-    private JsonNode? _link;
+    private string? _config;
 
     /// <summary>Updates the subscription through any address in DNS, under the main name or the standby name.</summary>
     /// <param name="wanted">The address whose link it takes if it has none yet.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task UpdateAsync(string? wanted, CancellationToken cancellationToken)
     {
-        string?[] profiles = await Task.WhenAll(
+        string?[] lists = await Task.WhenAll(
             fleet.Cloud.Records.Where(record => record.Type == "A").Select(one => FetchAsync(one.Name, one.Content, cancellationToken))
         );
-        JsonNode[] links =
+        string[] configs =
         [
-            .. JsonNode
-                .Parse(profiles.FirstOrDefault(profile => profile is not null) ?? "[]")!
-                .AsArray()
-                .Where(config => config!["observatory"] is null)
-                .Select(config => config!["outbounds"]![0]!.DeepClone())
-                .Where(link => (string?)link["protocol"] == "vless")
-                .Where(link => IPAddress.TryParse(AddressOf(link), out _) && (wanted is null || AddressOf(link) == wanted)),
+            .. PlainLink
+                .In(lists.FirstOrDefault(list => list is not null) ?? "", PlainLink.Vision)
+                .Where(link => IPAddress.TryParse(link.Host, out _) && (wanted is null || link.Host == wanted))
+                .Select(link => PlainLink.ConfigFor(link, socksPort)),
         ];
-        if (links.Length == 0 || links.Any(link => JsonNode.DeepEquals(link, _link)))
+        if (configs.Length == 0 || configs.Contains(_config))
         {
             return;
         }
 
-        _link = links[0];
+        _config = configs[0];
         string file = Path.Combine(fleet.Folder, $"client-{socksPort}.json");
-        string inbound = $$"""{ "protocol": "socks", "listen": "127.0.0.1", "port": {{socksPort}} }""";
-        await File.WriteAllTextAsync(file, $$"""{ "inbounds": [{{inbound}}], "outbounds": [{{_link}}] }""", cancellationToken);
+        await File.WriteAllTextAsync(file, _config, cancellationToken);
         await DisposeAsync();
         _xray = await fleet.Launcher.StartAsync("xray", network.Run(["xray", "run", "-c", file]));
     }
@@ -83,8 +79,6 @@ internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser
         return _xray?.DisposeAsync() ?? ValueTask.CompletedTask;
     }
 
-    private static string AddressOf(JsonNode link) => (string)link["settings"]!["vnext"]![0]!["address"]!;
-
     private static async Task<string?> GetAsync(
         SocketsHttpHandler handler,
         string url,
@@ -113,6 +107,6 @@ internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser
             await socket.ConnectAsync(IPAddress.Parse(address), context.DnsEndPoint.Port, cancellation);
             return new NetworkStream(socket, ownsSocket: true);
         };
-        return await GetAsync(handler, $"https://{name}/{user.Token}/xray", Timeout, cancellationToken);
+        return await GetAsync(handler, $"https://{name}/{user.Token}/links", Timeout, cancellationToken);
     }
 }
