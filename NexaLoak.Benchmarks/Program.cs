@@ -10,6 +10,7 @@ using NexaLoak.Benchmarks.Groups;
 using NexaLoak.Benchmarks.Growth;
 using NexaLoak.Benchmarks.Links;
 using NexaLoak.Benchmarks.Minority;
+using NexaLoak.Benchmarks.Phones;
 using NexaLoak.Benchmarks.Servers;
 using NexaLoak.Benchmarks.Storage;
 using NexaLoak.Benchmarks.Transfers;
@@ -42,6 +43,11 @@ if (args is ["blocks", ..])
 if (args is ["server", ..])
 {
     return await ServerFigures.RunAsync(args[1..]);
+}
+
+if (args is ["phone", ..])
+{
+    return await PhoneFigures.RunAsync(args[1..]);
 }
 
 if (args is ["state"])
