@@ -3,7 +3,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Demo;
 
-/// <summary>Scenarios with networks of their own, which get in nobody's way. Those that promise times are commands: CONTRIBUTING.md names them.</summary>
+/// <summary>Scenarios with networks of their own, which get in nobody's way. Those that promise times are commands: docs/benchmarks.md names them.</summary>
 [Parallelizable]
 public sealed class NetworkDemoTests
 {
