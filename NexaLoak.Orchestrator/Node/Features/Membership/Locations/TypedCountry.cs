@@ -1,6 +1,5 @@
 using System.Text;
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Countries;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Locations;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Locations;
