@@ -62,14 +62,12 @@ internal sealed class EntryKindTests : IDisposable
     public void The_failover_group_keeps_both_names_however_many_servers_there_are()
     {
         Use(Reality);
-        JsonNode profile = JsonNode.Parse(
-            _voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token) { Form = "sing-box", MayNeedIpv6 = true })!.Body
-        )!;
+        JsonNode profile = JsonNode.Parse(_voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token) { Form = "sing-box" })!.Body)!;
         JsonNode auto = profile["outbounds"]!.AsArray().Single(outbound => (string?)outbound!["tag"] == "auto")!;
         string?[] tags = [.. auto["outbounds"]!.AsArray().Select(tag => (string?)tag)];
         IEnumerable<JsonNode?> members = profile["outbounds"]!.AsArray().Where(outbound => tags.Contains((string?)outbound!["tag"]));
         Assert.That(tags, Has.Length.EqualTo(7), "six paths, and a copy of the first");
-        Assert.That(members.Select(member => (string?)member!["server"]), Is.SupersetOf(new[] { Main, Standby }));
+        Assert.That(members.Select(member => (string?)member!["server"]), Is.SupersetOf(new[] { Main, Standby, Ipv6 }));
     }
 
     [Test]

@@ -25,6 +25,20 @@ public sealed class GroupMembersTests
     }
 
     [Test]
+    public void IPv6_adds_members_and_displaces_none([Values(1, 2, 3)] int servers)
+    {
+        ClientServer[] entries = DefaultEntries.Of(servers);
+        IEnumerable<ClientServer> ipv6 = entries
+            .Where(entry => !entry.IsByName)
+            .Select(entry => entry with { Host = $"2001:db8::{entry.Host[^1]}", Title = $"{entry.Title}6" });
+
+        IReadOnlyList<ClientServer> members = Auto(ClientCore.SingBox, [.. entries, .. ipv6]);
+
+        Assert.That(Titles(members.Where(member => !member.IsIpv6)), Is.EqualTo(Titles(Auto(ClientCore.SingBox, entries))));
+        Assert.That(Titles(members.Where(member => member.IsIpv6)), Is.EqualTo("n1-tls6 n1-udp6"));
+    }
+
+    [Test]
     public void So_does_any_other_config()
     {
         var random = new Random(1);

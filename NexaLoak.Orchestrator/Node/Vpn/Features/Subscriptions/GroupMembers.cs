@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// </summary>
 internal sealed class GroupMembers
 {
-    /// <summary>The most paths in a group. sing-box and Clash probe ten members at a time.</summary>
+    /// <summary>The most paths in a group, apart from IPv6. sing-box and Clash probe ten members at a time.</summary>
     public const int Max = 10;
 
     private const int MaxByName = 2;
@@ -38,7 +38,11 @@ internal sealed class GroupMembers
         [
             .. entries.Where(server => server is { IsByName: true, IsReserve: false }).DistinctBy(server => server.Host).Take(MaxByName),
         ];
-        var group = new GroupMembers(entries.Where(server => !server.IsByName), Max - byName.Length);
+
+        // Many networks lack IPv6, so it replaces no IPv4 address either. One ordinary entry and one reserve are added to the others.
+        bool hasIpv4 = entries.Any(server => server is { IsByName: false, IsIpv6: false, IsReserve: false });
+        ClientServer[] ipv6 = [.. entries.Where(server => hasIpv4 && server.IsIpv6)];
+        var group = new GroupMembers(entries.Where(server => !server.IsByName).Except(ipv6), Max - byName.Length);
         group.Fill(ordinary);
 
         // Users who depend on a reserve must follow a change of all addresses too.
@@ -53,7 +57,16 @@ internal sealed class GroupMembers
         IEnumerable<ClientServer> withoutVision = servers
             .Where(server => server is { Flow: "", IsReserve: false, IsByName: false })
             .Take(first.All(server => server.Flow.Length > 0) ? 1 : 0);
-        return [.. first, .. withoutVision, .. byName, .. chosen.Where(server => server.IsReserve), .. reserveByName];
+        return
+        [
+            .. first,
+            .. withoutVision,
+            .. ipv6.Where(server => !server.IsReserve).Take(1),
+            .. byName,
+            .. chosen.Where(server => server.IsReserve),
+            .. ipv6.Where(server => server.IsReserve).OrderByDescending(server => server.IsDatagram).Take(1),
+            .. reserveByName,
+        ];
     }
 
     private static (string, string, string, string) KindOf(ClientServer server) =>
@@ -79,7 +92,6 @@ internal sealed class GroupMembers
             Cover(one => !one.Rules.Contains(rule));
         }
 
-        Cover(one => one.Server.IsIpv6);
         Cover(one => !one.Server.IsIpv6);
         foreach (string rule in first)
         {

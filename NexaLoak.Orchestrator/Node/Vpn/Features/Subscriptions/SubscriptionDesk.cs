@@ -61,7 +61,7 @@ internal sealed class SubscriptionDesk(
         IReadOnlyList<ClientServer> direct =
         [
             .. ways.Into(order, fleet, user),
-            .. query.MayNeedIpv6 ? ways.OverIpv6(order, fleet, user) : [],
+            .. hasFailover || query.MayNeedIpv6 ? ways.OverIpv6(order, fleet, user) : [],
             .. fleet.Containment.IsOn ? [] : ways.ByName(order, fleet, user),
         ];
         IReadOnlyList<ClientServer> all =
