@@ -15,7 +15,8 @@ internal static class LeavingV1
         [
             new V1Route<NameRequest, DrainResponse>(LeavingOperations.Drain, "POST /servers/{name}/drain", (server, _) =>
                 $"{server.Name} is being removed from DNS. Connected users stay connected; after "
-                + $"{LeavingOperations.DefaultWaitSeconds / TimeSpan.SecondsPerMinute} minutes nearly all have moved to other servers. "
+                + $"{LeavingOperations.DefaultWaitSeconds / TimeSpan.SecondsPerMinute} minutes nearly all who connect by name have moved. "
+                + "Apps with a subscription move at their next update, or fail over when the server stops. "
                 + (server.OtherPublishedServers == 0 ? "No other server is in DNS, so this address stays published until one is. " : "")
                 + $"'nexaloak servers undrain {server.Name}' brings it back."
             )
