@@ -5,8 +5,11 @@ namespace NexaLoak.Benchmarks.Phones;
 /// <summary>Whether a phone stays where it is while nothing fails, and how soon it is online again if something does.</summary>
 internal static class StabilityTrials
 {
+    // Many more would overload two cores, and the timeouts would add further load.
+    private const int MaxBlockedPhones = 30;
+
     private static readonly TimeSpan WatchTime = TimeSpan.FromMinutes(30);
-    private static readonly TimeSpan Starts = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Starts = TimeSpan.FromSeconds(45);
 
     public static async Task WatchAsync(PhoneTable table)
     {
@@ -24,8 +27,9 @@ internal static class StabilityTrials
 
     public static async Task BlocksAsync(PhoneTable table)
     {
+        using var room = new SemaphoreSlim(MaxBlockedPhones);
         double[][] seconds = await table.OverlappedAsync(TimeSpan.FromMinutes(2), (phone, run) =>
-            Task.WhenAll(Block.All.Select(block => SurviveAsync(phone, run, block)))
+            Task.WhenAll(Block.All.Select(block => SurviveAsync(phone, run, block, room)))
         );
         foreach ((int index, Block block) in Block.All.Index())
         {
@@ -63,7 +67,7 @@ internal static class StabilityTrials
         return (afterChange, await phone.SecondsOfflineAsync(pace, limit));
     }
 
-    private static async Task<double> SurviveAsync(PhoneOptions options, int run, Block block)
+    private static async Task<double> SurviveAsync(PhoneOptions options, int run, Block block, SemaphoreSlim room)
     {
         // A link has nothing to fail over to.
         if (options.App == App.VisionLink)
@@ -71,7 +75,15 @@ internal static class StabilityTrials
             return double.NaN;
         }
 
-        await using Phone phone = await Phone.StartAsync(options);
-        return await Block.SecondsToSurviveAsync(phone, TimeBeforeFault(run), block);
+        await room.WaitAsync();
+        try
+        {
+            await using Phone phone = await Phone.StartAsync(options);
+            return await Block.SecondsToSurviveAsync(phone, TimeBeforeFault(run), block);
+        }
+        finally
+        {
+            room.Release();
+        }
     }
 }

@@ -71,8 +71,9 @@ internal sealed class VirtualHost : IAsyncDisposable
         CommandResult.OfAsync(["nsenter", $"--target={Network.Pid}", "--net", "--mount", "--pid", "--wd", "env", .. Variables, .. command]);
 
     /// <summary>Starts a program in the background, with its output in <c>NAME.log</c>.</summary>
+    /// <remarks>Linux shares the CPU between sessions, so in one of its own, a node is not starved by many phones.</remarks>
     public async Task StartAsync(string name, params string[] command) =>
-        (await RunAsync(["sh", "-c", """env "$@" >>"$0.log" 2>&1 &""", name, .. command])).Require();
+        (await RunAsync(["sh", "-c", """setsid env "$@" >>"$0.log" 2>&1 &""", name, .. command])).Require();
 
     public async ValueTask DisposeAsync()
     {
