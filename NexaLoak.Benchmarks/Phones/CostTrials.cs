@@ -21,7 +21,7 @@ internal static class CostTrials
     {
         int[] pids = await Task.WhenAll(fleet.Servers.Select(server => server.EnginePidAsync()));
         double[] idleShares = await Task.WhenAll(pids.Select(IdleShareAsync));
-        double[] costs = await table.WithDownlink(FastLineMbits).InTurnsAsync(atOnce: 1, SecondsPerGibibyteAsync);
+        double[] costs = await table.WithDownlink(FastLineMbits).AloneAsync(SecondsPerGibibyteAsync);
         table.Print("CPU of the server's engine, s per GiB", "0.0", costs, asRatio: true);
 
         async Task<double> SecondsPerGibibyteAsync(Phone phone)

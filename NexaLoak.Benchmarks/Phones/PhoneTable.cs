@@ -10,8 +10,8 @@ internal sealed class PhoneTable(PhoneOptions[][] runs)
     /// <summary>The columns. The first is the reference.</summary>
     public static readonly App[] Apps = [App.VisionLink, .. App.WithProfiles];
 
-    // A group may use another member until its first probes have ended.
-    private static readonly TimeSpan FirstProbes = TimeSpan.FromSeconds(6);
+    // A core probes all members at its start.
+    private static readonly TimeSpan FirstProbes = TimeSpan.FromSeconds(2);
 
     public static void PrintHeader()
     {
@@ -62,6 +62,10 @@ internal sealed class PhoneTable(PhoneOptions[][] runs)
 
         return [.. values];
     }
+
+    /// <summary>Measures each phone while no other one exists, whose probes would load the servers.</summary>
+    public Task<T[]> AloneAsync<T>(Func<Phone, Task<T>> measure) =>
+        new PhoneTable([.. runs.SelectMany(run => run).Chunk(1)]).InTurnsAsync(atOnce: 1, measure);
 
     /// <summary>Prints medians and ranges. NaN is a phone that was left out, and infinity one that never recovered.</summary>
     /// <param name="title">The measurement and its unit.</param>
