@@ -10,6 +10,7 @@ internal static class PhoneXhttp
 {
     // After a change of network, new requests would otherwise enter a dead connection. Xray has this option on Linux and Android.
     private const int UnacknowledgedMs = 5_000;
+    private const int UnsentBytes = 32 << 10;
 
     /// <summary>The outbound of an entry with XHTTP. A pure function.</summary>
     public static JsonObject Outbound(ClientServer server, string tag)
@@ -25,7 +26,7 @@ internal static class PhoneXhttp
             outbound["streamSettings"]!["sockopt"] = new JsonObject
             {
                 ["tcpUserTimeout"] = UnacknowledgedMs,
-                ["customSockopt"] = new JsonArray(SendQueue.LimitOn("linux"), SendQueue.LimitOn("android")),
+                ["customSockopt"] = new JsonArray(SendQueue.LimitOn("linux", UnsentBytes), SendQueue.LimitOn("android", UnsentBytes)),
             };
         }
 

@@ -11,10 +11,12 @@ internal static class SendQueue
 {
     private const string TcpLevel = "6";
     private const string NotSentLowWatermark = "25";
-    private const string Bytes = "32768";
+
+    // Vision on the same port gets the limit too, and a smaller one wakes the engine more often: 32 KiB doubles its CPU time again.
+    private const int ServerBytes = 128 << 10;
 
     /// <summary>An item of Xray's <c>customSockopt</c> for a system with the Linux kernel, by Go's name for it.</summary>
-    public static JsonObject LimitOn(string system) =>
+    public static JsonObject LimitOn(string system, int bytes) =>
         new()
         {
             ["system"] = system,
@@ -22,7 +24,7 @@ internal static class SendQueue
             ["type"] = "int",
             ["level"] = TcpLevel,
             ["opt"] = NotSentLowWatermark,
-            ["value"] = Bytes,
+            ["value"] = $"{bytes}",
         };
 
     /// <summary>Sets the limit on the listeners of an Xray server's config, in place. The operator's own options follow, and win.</summary>
@@ -34,7 +36,7 @@ internal static class SendQueue
             .SelectMany(path => path.Listeners);
         foreach (JsonObject inbound in listeners.Distinct().Where(inbound => !InboundPath.IsUnix(inbound)))
         {
-            inbound.Part("streamSettings").Part("sockopt").Items("customSockopt").Insert(0, LimitOn("linux"));
+            inbound.Part("streamSettings").Part("sockopt").Items("customSockopt").Insert(0, LimitOn("linux", ServerBytes));
         }
     }
 }
