@@ -23,6 +23,7 @@ public sealed partial class FeatureLayoutTests
         "Demo",
         "Doctor",
         "Fuzzing",
+        "Phones",
         "Providers",
         "Remote",
         "Sealing",
