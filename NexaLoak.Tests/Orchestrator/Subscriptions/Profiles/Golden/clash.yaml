@@ -65,6 +65,15 @@
       ]
     },
     {
+      "name": "Plain (2)",
+      "type": "vless",
+      "server": "203.0.113.1",
+      "port": 443,
+      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
+      "udp": true,
+      "network": "tcp"
+    },
+    {
       "name": "Trojan (2)",
       "type": "trojan",
       "server": "2001:db8::1",
@@ -78,15 +87,6 @@
       "alpn": [
         "http/1.1"
       ]
-    },
-    {
-      "name": "Plain (2)",
-      "type": "vless",
-      "server": "203.0.113.1",
-      "port": 443,
-      "uuid": "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
-      "udp": true,
-      "network": "tcp"
     },
     {
       "name": "NL \"2\": {#x} 'y' \\ud83c\\udde9 <b> & Ж (2)",
@@ -207,8 +207,8 @@
       "proxies": [
         "🇩🇪 n1 (2)",
         "🇩🇪 n1 (3)",
-        "Trojan (2)",
-        "Plain (2)"
+        "Plain (2)",
+        "Trojan (2)"
       ],
       "url": "http://www.gstatic.com/generate_204",
       "interval": 40,
