@@ -34,6 +34,7 @@ internal sealed class NodeMetrics : IDisposable
     private long _electionsStarted;
     private long _electionsWon;
     private long _leaderChanges;
+    private long _applyFailures;
 
     /// <summary>
     /// With <paramref name="isShared"/>, the nodes of all groups count together, and the gauges of one node are left out.
@@ -108,6 +109,8 @@ internal sealed class NodeMetrics : IDisposable
 
     public void OnBatchApplied(long startedAt) => Record(_applyDuration, startedAt, _tags);
 
+    public void OnApplyFailed() => Interlocked.Increment(ref _applyFailures);
+
     public void OnWriteDurable(long startedAt) => Record(_writeDuration, startedAt, _tags);
 
     /// <summary>Used by the node's loop only, as are the following.</summary>
@@ -152,6 +155,9 @@ internal sealed class NodeMetrics : IDisposable
         Counter(RaftDiagnostics.ElectionsWon, "{election}", "Elections that the node won", () => Volatile.Read(ref _electionsWon));
         Counter(RaftDiagnostics.LeaderChanges, "{change}", "Leader changes that the node observed", () =>
             Volatile.Read(ref _leaderChanges)
+        );
+        Counter(RaftDiagnostics.ApplyFailures, "{command}", "Commands on which a typed state machine threw", () =>
+            Volatile.Read(ref _applyFailures)
         );
         Counters(RaftDiagnostics.Proposals, "{proposal}", "Completed proposals, by outcome", _proposals, _outcomeTags);
         Counters(RaftDiagnostics.Reads, "{read}", "Completed read barriers, by consistency", _reads, _consistencyTags);

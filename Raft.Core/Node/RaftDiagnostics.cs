@@ -92,6 +92,9 @@ public static class RaftDiagnostics
     /// <summary>Histogram in seconds: time to apply one batch of entries. Its count is the number of batches.</summary>
     public const string ApplyDuration = "raft.apply.duration";
 
+    /// <summary>Counter: commands on which a typed state machine threw, including those that are replayed after a restart.</summary>
+    public const string ApplyFailures = "raft.apply.failures";
+
     /// <summary>Histogram in seconds: from handing a write to the storage until it is durable.</summary>
     public const string WriteDuration = "raft.storage.write.duration";
 

@@ -163,6 +163,7 @@ public sealed partial class RaftNode
     private void EndObservation()
     {
         EndLeadership();
+        EndFutileWaits();
         _events.Complete(new NodeStopped(_failure));
         _metrics.Release();
     }

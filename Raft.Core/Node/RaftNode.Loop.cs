@@ -159,6 +159,7 @@ public sealed partial class RaftNode
         TickChecksums();
         TickResignation();
         WatchReplication();
+        EndFutileWaits();
     }
 
     private bool TakeInputs()

@@ -150,6 +150,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _view = CreateView();
         Publish(refreshPeers: false);
         _metrics.Observe(() => Status, _mailbox);
+        ObserveStateMachine(stateMachine);
     }
 
     /// <inheritdoc/>

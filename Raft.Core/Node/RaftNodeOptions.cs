@@ -108,6 +108,9 @@ public sealed record RaftNodeOptions
     /// <summary>Set for a node of <c>RaftGroups</c>: the metrics of all its groups together. Not owned.</summary>
     internal NodeMetrics? GroupMetrics { get; init; }
 
+    /// <summary>Set for a node of <c>RaftGroups</c>: the node on which the process announces its stop.</summary>
+    internal RaftNode? CatalogNode { get; init; }
+
     /// <summary>Checks the values.</summary>
     /// <exception cref="ValidationException">A value is out of its bounds; the message names it and the bound.</exception>
     public void Validate()

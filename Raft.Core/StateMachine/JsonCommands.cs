@@ -8,7 +8,8 @@ namespace Raft.Core.StateMachine;
 
 /// <summary>
 /// Encodes the commands and decodes the replies of a <see cref="JsonStateMachine{TState, TCommand, TReply}"/>, also in a process without
-/// one. Both are plain JSON. The reply to a failed command is a zero byte and a message in UTF-8. Thread-safe.
+/// one. Both are plain JSON. The reply to a failed command is a zero byte and a text in UTF-8: the exception's type, a colon,
+/// and its message. An exclamation mark replaces the colon if the state is mutable. Thread-safe.
 /// </summary>
 /// <typeparam name="TCommand">The command, or the base type of all commands.</typeparam>
 /// <typeparam name="TReply">The reply.</typeparam>
@@ -42,7 +43,7 @@ public sealed class JsonCommands<TCommand, TReply>
     /// <exception cref="CommandFailedException">The state machine threw.</exception>
     public TReply Decode(ReadOnlyMemory<byte> reply) =>
         reply.Span is [0, .. var message]
-            ? throw new CommandFailedException(Encoding.UTF8.GetString(message))
+            ? throw DecodeFailure(Encoding.UTF8.GetString(message))
             : JsonSerializer.Deserialize(reply.Span, _reply)!;
 
     /// <summary>Proposes a command through a session, and returns its reply. See <see cref="RaftClient.ProposeAsync"/>.</summary>
@@ -53,10 +54,20 @@ public sealed class JsonCommands<TCommand, TReply>
         return Decode(await client.ProposeAsync(Encode(command), cancellationToken).ConfigureAwait(false));
     }
 
-    internal static byte[] EncodeFailure(Exception error) => Encoding.UTF8.GetBytes($"\0{error.GetType().Name}: {error.Message}");
+    /// <summary>The length must be the same in all versions of the library, because sessions are evicted by the size of replies.</summary>
+    internal static byte[] EncodeFailure(Exception error, bool isStateMutable) =>
+        Encoding.UTF8.GetBytes($"\0{error.GetType().Name}{(isStateMutable ? '!' : ':')} {error.Message}");
 
     internal TCommand DecodeCommand(ReadOnlySpan<byte> command) =>
         JsonSerializer.Deserialize(command, _command) ?? throw new JsonException("The command is null.");
 
     internal byte[] EncodeReply(TReply reply) => JsonSerializer.SerializeToUtf8Bytes(reply, _reply);
+
+    private static CommandFailedException DecodeFailure(string text) =>
+        text.Split(' ', 2) is [[.. var type, '!'], var message]
+            ? new($"{type}: {message} The state is mutable, so the command may have changed it before it failed.")
+            {
+                MayHaveChangedState = true,
+            }
+            : new(text);
 }

@@ -1,14 +1,17 @@
+using System.Collections;
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using Raft.Core.StateMachine.Shapes;
 
 namespace Raft.Core.StateMachine;
 
 /// <summary>
 /// Refuses types that JSON would change without an error. Every replica loses the same data in a snapshot, so no checksum would notice.
+/// This applies to commands and replies too. <see cref="StateShape"/> holds a state to the narrower list of supported shapes.
 /// </summary>
 internal static class JsonContract
 {
@@ -19,6 +22,30 @@ internal static class JsonContract
 
     /// <summary>Copies the options, so that they include public fields, such as those of a tuple, and check each type.</summary>
     public static JsonSerializerOptions Harden(JsonSerializerOptions json) => Copies.GetValue(json, Copy);
+
+    /// <summary>The fields of a type and its base types that are not marked as ignored, each with the name of its member.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A field that trimming hides is only left unchecked.")]
+    public static List<(FieldInfo Field, string Member)> FieldsOf(Type type)
+    {
+        List<(FieldInfo, string)> fields = [];
+        foreach (FieldInfo field in type.GetFields(Declared))
+        {
+            string member = MemberOf(field.Name);
+            if (!IsIgnored(field) && !IsIgnored(Array.Find(type.GetProperties(Declared), property => property.Name == member)))
+            {
+                fields.Add((field, member));
+            }
+        }
+
+        return type.BaseType is { } parent ? [.. fields, .. FieldsOf(parent)] : fields;
+    }
+
+    /// <summary>Whether a type adds fields to a collection of .NET. JSON stores only the items.</summary>
+    public static bool ExtendsCollection(Type type) =>
+        type.BaseType is { } parent
+        && !SupportedTypes.IsFromDotNet(type)
+        && parent.IsAssignableTo(typeof(IEnumerable))
+        && (FieldsOf(type).Count > FieldsOf(parent).Count || ExtendsCollection(parent));
 
     private static JsonSerializerOptions Copy(JsonSerializerOptions json)
     {
@@ -82,26 +109,13 @@ internal static class JsonContract
     }
 
     /// <summary>Each field must belong to a member that JSON restores, or to one that is marked as ignored.</summary>
-    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A field that trimming hides is only left unchecked.")]
     private static string? FindLostMember(JsonTypeInfo info)
     {
         var restored = info
             .Properties.Where(static property => property.Set is not null || property.AssociatedParameter is not null)
             .Select(static property => MemberOf((property.AttributeProvider as MemberInfo)?.Name ?? property.Name))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        for (Type? type = info.Type; type is not null; type = type.BaseType)
-        {
-            foreach (FieldInfo field in type.GetFields(Declared))
-            {
-                string member = MemberOf(field.Name);
-                if (!restored.Contains(member) && !IsIgnored(field) && !IsIgnored(type.GetProperty(member, Declared)))
-                {
-                    return member;
-                }
-            }
-        }
-
-        return null;
+        return FieldsOf(info.Type).Select(static field => field.Member).FirstOrDefault(member => !restored.Contains(member));
     }
 
     /// <summary>The name without what the compiler or a naming convention adds to a field's.</summary>

@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Core.Log;
 using Raft.Core.Node;
+using Raft.Core.StateMachine.Shapes;
 
 namespace Raft.Core.StateMachine;
 
@@ -18,13 +19,16 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     : ISnapshotStateMachine,
         IVersionedStateMachine,
         IImmutableState,
+        IObservedStateMachine,
         ILenientVersions
     where TState : class
 {
     private readonly JsonTypeInfo<TState> _stateType;
     private readonly JsonTypeInfo<TCommand> _strictCommand;
     private readonly JsonTypeInfo<TCommand> _lenientCommand;
+    private readonly StateShape _shape;
     private volatile TState _state;
+    private volatile IStateMachineObserver? _observer;
     private TaskCompletionSource? _changed;
 
     /// <summary>Serializes by reflection, with the default options.</summary>
@@ -46,6 +50,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
         var strict = new JsonSerializerOptions(lenient) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
         strict.MakeReadOnly();
         _stateType = (JsonTypeInfo<TState>)lenient.GetTypeInfo(typeof(TState));
+        _shape = StateShape.Of(_stateType);
         _lenientCommand = (JsonTypeInfo<TCommand>)lenient.GetTypeInfo(typeof(TCommand));
         _strictCommand = (JsonTypeInfo<TCommand>)strict.GetTypeInfo(typeof(TCommand));
     }
@@ -83,6 +88,8 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     }
 
     /// <summary>Waits until this node's state meets a condition, and returns that state. It may miss a short-lived state.</summary>
+    /// <exception cref="NotLeaderException">The node is cut off from the cluster, stalled, diverged or removed.</exception>
+    /// <exception cref="RaftStoppedException">The node is stopping or has stopped.</exception>
     public async Task<TState> WaitUntilAsync(Func<TState, bool> condition, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(condition);
@@ -93,6 +100,11 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
             if (_state is var state && condition(state))
             {
                 return state;
+            }
+
+            if (_observer?.FindWaitError() is { } error)
+            {
+                throw error;
             }
 
             await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
@@ -110,20 +122,21 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
             (TState state, TReply reply) = Apply(_state, command);
             byte[] encoded = Commands.EncodeReply(reply);
             Publish(state);
+            _observer?.OnApplied(entry.Index, failure: null);
             return encoded;
         }
         catch (Exception error) when (!IsLocal(error))
         {
-            return JsonCommands<TCommand, TReply>.EncodeFailure(error);
+            _observer?.OnApplied(entry.Index, error);
+
+            // A mutable state may have changed.
+            WakeReaders();
+            return JsonCommands<TCommand, TReply>.EncodeFailure(error, _shape.IsMutable);
         }
     }
 
     /// <inheritdoc/>
-    public IStateMachineSnapshot Capture()
-    {
-        TState state = _state;
-        return StateMachineSnapshot.WrittenBy(content => JsonSerializer.Serialize(content, state, _stateType));
-    }
+    public IStateMachineSnapshot Capture() => new VerifiedSnapshot(_state, _stateType);
 
     /// <inheritdoc/>
     public void Restore(Stream content) => Publish(JsonSerializer.Deserialize(content, _stateType));
@@ -144,11 +157,22 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     Func<CancellationToken, ulong> IImmutableState.CaptureChecksum()
     {
         TState state = _state;
-        return cancellationToken => ChecksumOf(state, cancellationToken);
+        ulong? beforeNextCommand = _shape.IsMutable ? ChecksumOf(state, CancellationToken.None) : null;
+        return cancellationToken => beforeNextCommand ?? ChecksumOf(state, cancellationToken);
     }
 
+    /// <inheritdoc/>
+    IReadOnlyList<ShapeProblem> IObservedStateMachine.Attach(IStateMachineObserver observer)
+    {
+        _observer = observer;
+        return VerifiedSnapshot.FindProblems(_state, _stateType);
+    }
+
+    /// <inheritdoc/>
+    void IObservedStateMachine.WakeReaders() => WakeReaders();
+
     /// <summary>
-    /// Returns the next state and the reply, deterministically. If it throws, the state stays unchanged and the proposer gets
+    /// Returns the next state and the reply, deterministically. If it throws, an immutable state stays unchanged and the proposer gets
     /// <see cref="CommandFailedException"/>. Only errors of this process, such as a lack of memory or a missing assembly, stop the node.
     /// </summary>
     protected abstract (TState State, TReply Reply) Apply(TState state, TCommand command);
@@ -197,6 +221,8 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     private void Publish(TState? state)
     {
         _state = state ?? throw new InvalidOperationException("The state must not be null.");
-        Interlocked.Exchange(ref _changed, null)?.SetResult();
+        WakeReaders();
     }
+
+    private void WakeReaders() => Interlocked.Exchange(ref _changed, null)?.SetResult();
 }

@@ -132,6 +132,6 @@ public sealed class ClusterSimulation<TMachine>
         thread.Start();
         thread.Join();
         failure?.Throw();
-        return report!;
+        return plan.Outcomes.AddTo(report!, first);
     }
 }

@@ -1,3 +1,4 @@
+using Raft.Testing.Cluster;
 using Raft.Testing.Replicas;
 
 namespace Raft.Testing;
@@ -15,4 +16,6 @@ internal sealed record SimulationPlan(
 {
     /// <summary>The version that the cluster starts with, and its commands; <c>null</c> without an update.</summary>
     public (MachineDefinition Machine, Func<Random, byte[]> Command)? Previous { get; init; }
+
+    public CommandOutcomes Outcomes { get; } = new();
 }

@@ -26,6 +26,7 @@ internal sealed class GroupEnvironment : IDisposable
             Ticker = _ticker,
             Seed = null,
             GroupMetrics = Metrics,
+            CatalogNode = setup.CatalogNode as RaftNode,
             StopWhenRemoved = false,
 
             // The catalog decides when a replica may bootstrap.

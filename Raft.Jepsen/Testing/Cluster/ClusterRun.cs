@@ -45,6 +45,7 @@ internal sealed class ClusterRun
         Catch(() =>
         {
             Ledger.Start();
+            _plan.Outcomes.Observe(Ledger.Instance!);
             Array.ForEach(_hosts, static host => host.Start());
             Call();
             if (_plan.Previous is { } previous)

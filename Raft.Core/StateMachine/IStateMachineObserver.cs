@@ -1,0 +1,11 @@
+namespace Raft.Core.StateMachine;
+
+/// <summary>The node or simulation that runs an <see cref="IObservedStateMachine"/>.</summary>
+internal interface IStateMachineObserver
+{
+    /// <summary>Called after each command by the thread that applies it, with the exception that failed it, if any.</summary>
+    void OnApplied(ulong index, Exception? failure);
+
+    /// <summary>The exception that ends a wait, or <c>null</c> while the state follows the cluster. Thread-safe.</summary>
+    Exception? FindWaitError();
+}

@@ -1,0 +1,38 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+
+namespace Raft.Core.StateMachine.Shapes;
+
+/// <summary>Reads the comparer of a dictionary or set, which JSON does not store. Thread-safe.</summary>
+internal static class Comparers
+{
+    private static readonly ConcurrentDictionary<Type, PropertyInfo?> Properties = [];
+
+    /// <summary>The comparer's type, or <c>null</c> if it treats the same keys as equal as the default does.</summary>
+    public static Type? FindCustom(object collection) =>
+        Of(collection) is { } comparer && comparer != StringComparer.Ordinal && !IsDefault(comparer.GetType()) ? comparer.GetType() : null;
+
+    /// <summary>Whether a collection sorts strings ordinally, while the default sorts them by culture.</summary>
+    public static bool SortsOrdinally(object collection) =>
+        Of(collection) == StringComparer.Ordinal
+        && SupportedTypes.IsOrdered(collection.GetType())
+        && Comparer<string>.Default.Compare("a", "B") < 0;
+
+    private static bool IsDefault(Type comparer) =>
+        comparer is { Namespace: "System.Collections.Generic", Name: not ("ComparisonComparer`1" or "DelegateEqualityComparer`1") };
+
+    private static object? Of(object collection) => Properties.GetOrAdd(collection.GetType(), FindProperty)?.GetValue(collection);
+
+    [DynamicDependency("KeyComparer", typeof(ImmutableDictionary<,>))]
+    [DynamicDependency("KeyComparer", typeof(ImmutableSortedDictionary<,>))]
+    [DynamicDependency("KeyComparer", typeof(ImmutableHashSet<>))]
+    [DynamicDependency("KeyComparer", typeof(ImmutableSortedSet<>))]
+    [DynamicDependency("Comparer", typeof(Dictionary<,>))]
+    [DynamicDependency("Comparer", typeof(SortedDictionary<,>))]
+    [DynamicDependency("Comparer", typeof(HashSet<>))]
+    [DynamicDependency("Comparer", typeof(SortedSet<>))]
+    [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A comparer that trimming hides is only left unchecked.")]
+    private static PropertyInfo? FindProperty(Type type) => type.GetProperty("KeyComparer") ?? type.GetProperty("Comparer");
+}

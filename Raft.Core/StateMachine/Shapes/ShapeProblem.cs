@@ -1,0 +1,12 @@
+namespace Raft.Core.StateMachine.Shapes;
+
+/// <summary>A member of a typed state that is outside the supported shapes.</summary>
+/// <param name="PreventsRestore">Whether a snapshot cannot restore it. Otherwise it is only mutable.</param>
+/// <param name="Text">Sentences that name the member and its replacement.</param>
+internal sealed record ShapeProblem(bool PreventsRestore, string Text)
+{
+    public override string ToString() =>
+        PreventsRestore
+            ? $"A snapshot cannot restore the state. {Text} Until then, such snapshots fail, and the log is retained."
+            : $"The state is mutable. {Text} Until then, a failed command or a reader can change the state.";
+}

@@ -1,0 +1,197 @@
+using System.Collections;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Raft.Core.Consensus;
+
+namespace Raft.Core.StateMachine.Shapes;
+
+/// <summary>
+/// A hash for each member of a state, to compare it with a restored copy in the same process. It is computed from the objects, and so
+/// includes what their JSON omits: subtypes, comparers and skipped values.
+/// </summary>
+internal sealed class StateFingerprint
+{
+    private readonly Dictionary<(string Name, Type Type), Member> _members = [];
+    private readonly JsonSerializerOptions _json;
+    private readonly bool _isInitial;
+    private readonly CancellationToken _cancellation;
+
+    /// <summary>An initial state has too few items to show that an order is lost, so its comparers are held to more.</summary>
+    public StateFingerprint(object? state, JsonTypeInfo type, bool isInitial, CancellationToken cancellationToken)
+    {
+        (_json, _isInitial, _cancellation) = (type.Options, isInitial, cancellationToken);
+
+        // With a reference handler, the state may have cycles.
+        Add(_json.ReferenceHandler is null ? state : null, GetMember(StateShape.Root, type.Type, depth: 0));
+    }
+
+    /// <summary>Describes the innermost member that differs; <c>null</c> if none does.</summary>
+    public string? FindDifference(StateFingerprint restored)
+    {
+        foreach (((string, Type) key, Member member) in _members.OrderByDescending(static pair => pair.Value.Depth))
+        {
+            Member? other = restored._members.GetValueOrDefault(key);
+            if (other is not null && member.ComparerSum != other.ComparerSum)
+            {
+                return $"{member.Name} loses its comparer. Normalize the keys instead, or set the comparer in its owner's constructor.";
+            }
+
+            if (other is not null && member.Sum != other.Sum)
+            {
+                return $"{member.Name} is restored with another value, type or order. Check its constructor, comparer and JSON attributes.";
+            }
+        }
+
+        return null;
+    }
+
+    private static ulong Combine(ulong first, ulong second) => ElectionTimer.Mix(ElectionTimer.Mix(first + 1) + second);
+
+    /// <summary>JSON replaces half of a surrogate pair. A client's truncated text must not be able to prevent all snapshots.</summary>
+    private static ulong HashScalar(object value) =>
+        (uint)
+            (
+                value switch
+                {
+                    string text when text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF') => Encoding.UTF8.GetString(
+                        Encoding.UTF8.GetBytes(text)
+                    ),
+                    char letter when char.IsSurrogate(letter) => '\uFFFD',
+                    DateTime { Kind: DateTimeKind.Local } time => time.ToUniversalTime(),
+                    _ => value,
+                }
+            ).GetHashCode();
+
+    /// <summary>Ignores the order of the bytes, because a converter may write a set.</summary>
+    private static ulong HashJson(object value, JsonTypeInfo type)
+    {
+        ulong sum = 0;
+        foreach (byte next in JsonSerializer.SerializeToUtf8Bytes(value, type))
+        {
+            sum += ElectionTimer.Mix(next);
+        }
+
+        return sum;
+    }
+
+    /// <summary>A default <c>ImmutableArray</c> cannot be enumerated, and has the hash code 0.</summary>
+    private static bool IsDefaultArray(IEnumerable items) => items is ValueType and IStructuralEquatable && items.GetHashCode() == 0;
+
+    private Member GetMember(string name, Type type, int depth) =>
+        _members.GetValueOrDefault((name, type)) ?? (_members[(name, type)] = new(name, _json.GetTypeInfo(type), depth));
+
+    private ulong Add(object? value, Member member)
+    {
+        ulong hash = value is null ? 0 : Combine(0, Hash(value, member));
+        member.Sum += hash;
+        return hash;
+    }
+
+    private ulong Hash(object value, Member member) =>
+        member switch
+        {
+            { IsScalar: true } => HashScalar(value),
+            { Underlying: { } type } => Add(value, member.Item ??= GetMember(member.Name, type, member.Depth + 1)),
+            { Info.Kind: JsonTypeInfoKind.Object } => HashObject(value, member),
+            { Info.Kind: JsonTypeInfoKind.Dictionary } => HashDictionary(value, member),
+            { Info.Kind: JsonTypeInfoKind.Enumerable } when value is IEnumerable items => IsDefaultArray(items)
+                ? 1
+                : HashItems(items, items.GetEnumerator(), member),
+            _ => HashJson(value, member.Info),
+        };
+
+    private ulong HashObject(object value, Member member)
+    {
+        Type type = value.GetType();
+        if (type != member.Info.Type && _json.TryGetTypeInfo(type, out _))
+        {
+            return Add(value, GetMember(member.Name, type, member.Depth + 1));
+        }
+
+        ulong hash = (uint)type.GetHashCode();
+        foreach ((Func<object, object?> get, Member property) in member.Properties ??= ListProperties(member))
+        {
+            hash = Combine(hash, Add(get(value), property));
+        }
+
+        return hash;
+    }
+
+    private (Func<object, object?>, Member)[] ListProperties(Member owner) =>
+        [
+            .. owner
+                .Info.Properties.Where(static property =>
+                    StateShape.IsStored(property) && property is { CustomConverter: null, IsExtensionData: false }
+                )
+                .Select(property => (property.Get!, GetMember(StateShape.MemberName(property), property.PropertyType, owner.Depth + 1))),
+        ];
+
+    /// <summary>The pairs of an application's own dictionary can be read only from a copy.</summary>
+    private ulong HashDictionary(object value, Member member) =>
+        (value as IDictionary ?? JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, member.Info), member.Info))
+            is IDictionary pairs
+            ? HashItems(pairs, pairs.GetEnumerator(), member)
+            : HashJson(value, member.Info);
+
+    private ulong HashItems(object collection, IEnumerator items, Member member)
+    {
+        using var disposable = items as IDisposable;
+        if (member.HasUnstoredFields)
+        {
+            throw new NotSupportedException($"{member.Name} has fields besides its items. Move them and the items into a record.");
+        }
+
+        if (member.IsKeyed)
+        {
+            member.ComparerSum +=
+                _isInitial && Comparers.SortsOrdinally(collection) ? 1 : Comparers.FindCustom(collection)?.GetHashCode() ?? 0;
+        }
+
+        member.Item ??= GetMember(member.Name, member.Info.ElementType!, member.Depth + 1);
+        var pairs = member.Info.Kind == JsonTypeInfoKind.Dictionary ? (IDictionaryEnumerator)items : null;
+        ulong hash = 0;
+        while (items.MoveNext())
+        {
+            _cancellation.ThrowIfCancellationRequested();
+            DictionaryEntry entry = pairs?.Entry ?? new("", items.Current);
+            ulong item = Combine(member.HasScalarKeys ? HashScalar(entry.Key) : 0, Add(entry.Value, member.Item));
+            hash = member.IsOrdered ? Combine(hash, item) : hash + item;
+        }
+
+        return hash;
+    }
+
+    /// <summary>All values of one type that a property holds, directly or in collections.</summary>
+    private sealed class Member(string name, JsonTypeInfo info, int depth)
+    {
+        public string Name => name;
+
+        public JsonTypeInfo Info { get; } = info;
+
+        public int Depth => depth;
+
+        public Type? Underlying { get; } = SupportedTypes.HasCustomConverter(info) ? null : Nullable.GetUnderlyingType(info.Type);
+
+        public bool IsScalar { get; } = IsPlainScalar(info);
+
+        public bool HasScalarKeys { get; } = info.KeyType is { } key && IsPlainScalar(info.Options.GetTypeInfo(key));
+
+        public bool IsKeyed { get; } = SupportedTypes.IsKeyed(info.Type);
+
+        public bool IsOrdered { get; } = SupportedTypes.IsOrdered(info.Type);
+
+        public bool HasUnstoredFields { get; } = JsonContract.ExtendsCollection(info.Type);
+
+        public Member? Item { get; set; }
+
+        public (Func<object, object?>, Member)[]? Properties { get; set; }
+
+        public ulong Sum { get; set; }
+
+        public long ComparerSum { get; set; }
+
+        private static bool IsPlainScalar(JsonTypeInfo info) =>
+            SupportedTypes.IsScalar(info.Type) && !SupportedTypes.HasCustomConverter(info);
+    }
+}

@@ -1,0 +1,51 @@
+using Raft.Core.StateMachine;
+
+namespace Raft.Testing.Cluster;
+
+/// <summary>Collects what a typed state machine reports. Each seed attaches one instance, which sees each command once.</summary>
+internal sealed class CommandOutcomes : IStateMachineObserver
+{
+    private readonly SortedSet<string> _warnings = new(StringComparer.Ordinal);
+    private readonly OrderedDictionary<(Type, string?), Exception> _exceptions = [];
+    private long _failed;
+    private bool _hasSucceeded;
+
+    public void Observe(object machine) =>
+        _warnings.UnionWith(
+            IStateMachineWrapper.Find<IObservedStateMachine>(machine)?.Attach(this).Select(static problem => $"{problem}") ?? []
+        );
+
+    public void OnApplied(ulong index, Exception? failure)
+    {
+        _hasSucceeded |= failure is null;
+        if (failure is not null)
+        {
+            _failed++;
+            _exceptions.TryAdd((failure.GetType(), failure.StackTrace), failure);
+        }
+    }
+
+    public Exception? FindWaitError() => null;
+
+    /// <exception cref="SimulationFailedException">Every command failed.</exception>
+    public SimulationReport AddTo(SimulationReport report, int firstSeed)
+    {
+        if (!_hasSucceeded && _exceptions.Values.FirstOrDefault() is { } first)
+        {
+            string message = $"No command succeeded. Apply threw on all {_failed}, first {first.GetType().Name}: {first.Message}";
+            throw new SimulationFailedException(new Defect(SimulationFailureKind.UnhandledException, message, first), firstSeed);
+        }
+
+        foreach (string warning in _warnings)
+        {
+            Console.Error.WriteLine(warning);
+        }
+
+        return report with
+        {
+            FailedCommands = _failed,
+            Exceptions = [.. _exceptions.Values],
+            Warnings = [.. report.Warnings, .. _warnings],
+        };
+    }
+}
