@@ -72,6 +72,19 @@ internal sealed class PathReviewTests
         return PathReview.BlockedPath(fleet, PathFleet.LinksOf(fleet))?.Headline;
     }
 
+    [Test]
+    public void Three_users_on_three_servers_are_not_reported_as_seven()
+    {
+        FleetData fleet = PathFleet.Of(servers: 3);
+        foreach ((string server, uint moved, uint active) in new[] { ("n1", 1u, 2u), ("n2", 2u, 3u), ("n3", 1u, 2u) })
+        {
+            var reserve = new ReserveUse { Inbound = "reserve", Users = moved };
+            fleet = With(fleet, server, ServerPaths.None.WithUse(new ReportPathUse { Users = active, Reserves = { reserve } }));
+        }
+
+        Assert.That(PathReview.BlockedPath(fleet, PathFleet.LinksOf(fleet))?.Doing, Does.StartWith("On n2, 2 of 3 active users connect"));
+    }
+
     private static string[] Notes(FleetData fleet) => [.. PathReview.Notes(fleet, PathFleet.LinksOf(fleet))];
 
     private static FleetData With(FleetData fleet, string server, ServerPaths paths) =>

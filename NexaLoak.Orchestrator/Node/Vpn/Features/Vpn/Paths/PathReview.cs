@@ -58,7 +58,7 @@ internal static class PathReview
     {
         var demand = ReserveDemand.In(fleet);
         OfferedLink[] used = [.. links.Where(link => link.Server!.IsReserve && UsersOf(link) > 0)];
-        (long moved, long active) = (used.Sum(UsersOf), demand.Active);
+        long moved = used.Sum(UsersOf);
         if (moved == 0)
         {
             return null;
@@ -67,17 +67,13 @@ internal static class PathReview
         // Different networks may block different things, so a rule is cleared only if a quarter of these users get past it.
         IEnumerable<ClientServer> ordinary = links.Select(link => link.Server!).Where(entry => !entry.IsReserve);
         BlockRule[] suspects = [.. BlockRule.SharedBy(ordinary, NamesOf(fleet)).Where(rule => 4 * UsersPassing(rule) < moved)];
-        Message reserves = Message.List([.. used.Select(link => link.Inbound)]);
         return new Verdict(
             VerdictLevel.NeedsYou,
             suspects.Length == 0
                 ? Message.Of("main_path_blocked", $"The main inbounds appear to be blocked")
                 : Message.Of("path_blocked", $"A censor appears to block {Describe(suspects):rules}"),
             0,
-            Message.Of(
-                "users_on_reserves",
-                $"{moved:count} of {active:total} active users connect through the reserve: {reserves:inbounds}."
-            ),
+            DescribeUse(fleet, [.. used.Select(link => link.Inbound).Distinct()]),
             Message.Join(" ", Remedies(suspects))
         );
 
@@ -85,6 +81,20 @@ internal static class PathReview
             used.Where(link => BlockRule.Against(link.Server!, NamesOf(fleet)).Contains(rule)).Sum(UsersOf);
 
         long UsersOf(OfferedLink link) => demand.Users.GetValueOrDefault(link.Inbound);
+    }
+
+    // A user can be active on several servers, so only one server's figures are numbers of users. This takes the most affected one.
+    private static Message DescribeUse(FleetData fleet, string[] reserves)
+    {
+        (string server, ServerPaths report) = ReserveDemand.ReportsIn(fleet).MaxBy(one => UsersOnReserves(one.Value));
+        Message inbounds = Message.List([.. reserves.Where(report.ReserveUsers.ContainsKey)]);
+        (long moved, long active) = (UsersOnReserves(report), report.Users);
+        return Message.Of(
+            "users_on_reserves",
+            $"On {server:server}, {moved:count} of {active:total} active users connect through the reserve: {inbounds:inbounds}."
+        );
+
+        long UsersOnReserves(ServerPaths paths) => paths.ReserveUsers.Where(one => reserves.Contains(one.Key)).Sum(one => (long)one.Value);
     }
 
     private static IEnumerable<Message> Remedies(BlockRule[] suspects)
