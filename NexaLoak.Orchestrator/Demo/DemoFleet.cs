@@ -106,7 +106,7 @@ internal sealed class DemoFleet(FleetBoard board)
     /// <summary>A server's process has died.</summary>
     public void OnDied(DemoServer server, bool byUs)
     {
-        Report(new KilledEvent(server.Name, server.Pid, byUs ? KilledEvent.Scenario : KilledEvent.Outside));
+        Report(new KilledEvent(server.Name, server.Pid, byUs ? KilledEvent.Scenario : KilledEvent.Outside, server.ExitCode));
         board.Poke();
     }
 

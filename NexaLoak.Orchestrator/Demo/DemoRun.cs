@@ -34,6 +34,7 @@ internal sealed class DemoRun(DemoOptions options, TextWriter output)
     public async Task<bool> RunAsync()
     {
         using var stop = new StopSignal();
+        using var failed = new FailedChildren();
         await using IDemoReporter reporter = CreateReporter();
         _fleet.Happened += reporter.Report;
         string? error = null;
@@ -53,6 +54,11 @@ internal sealed class DemoRun(DemoOptions options, TextWriter output)
         }
         finally
         {
+            if (error is not null)
+            {
+                await Console.Error.WriteAsync(failed.Text);
+            }
+
             reporter.Report(new ResultEvent(error is null, _fleet.UnassignMs, error, _fleet.Seen));
         }
 
@@ -190,7 +196,8 @@ internal sealed class DemoRun(DemoOptions options, TextWriter output)
         if (_fleet.Servers.FirstOrDefault(server => !server.IsAlive) is { } dead)
         {
             throw new DemoException(
-                $"{dead.Name} exited before the fleet was ready; its last output: {(dead.LastLines is [.., var last] ? last : "none")}");
+                $"{dead.Name} ended with {ExitStatus.Describe(dead.ExitCode)} before the fleet was ready; "
+                + $"its last output: {(dead.LastLines is [.., var last] ? last : "none")}");
         }
 
         if (!ready || board.Leader is not { } leader)

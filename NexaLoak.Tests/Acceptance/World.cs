@@ -158,7 +158,7 @@ internal sealed class World : IAsyncDisposable
 
     private string[] Enter(string[] command)
     {
-        Assert.That(_process.HasExited, Is.False, $"The world has ended: {_process.ErrorText}");
+        Assert.That(_process.HasExited, Is.False, $"The world has ended with {_process.Status}: {_process.ErrorText}");
         return [.. CleanEnvironment, "nsenter", "--target", _process.Text.Trim(), "--pid", "--mount", "--net", .. command];
     }
 }

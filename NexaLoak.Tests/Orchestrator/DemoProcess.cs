@@ -53,7 +53,7 @@ internal sealed class DemoProcess : IDisposable
             {
                 found = Events.FirstOrDefault(happened => IsA(happened, kind) && matches(happened));
                 bool ended = found.ValueKind is JsonValueKind.Undefined && _run.HasExited;
-                Assert.That(ended, Is.False, $"the demo ended without '{kind}': {_run.ErrorText}");
+                Assert.That(ended, Is.False, $"the demo ended without '{kind}', with {_run.Status}: {_run.ErrorText}");
                 return found.ValueKind is JsonValueKind.Object;
             },
             $"the demo reports '{kind}'",

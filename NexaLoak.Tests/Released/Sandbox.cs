@@ -33,6 +33,7 @@ internal sealed class Sandbox : IAsyncDisposable
     public async Task<ProgramResult> StopAsync(ProgramRun run, string signal = "TERM")
     {
         await Eventually.Holds(() => run.Output.Count > 0, "the program has started");
+        run.ExpectExit();
         await RunAsync("kill", $"-{signal}", run.Output.First());
         return await run.WaitAsync(Eventually.Limit);
     }
@@ -53,6 +54,8 @@ internal sealed class Sandbox : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        _started.ForEach(run => run.ExpectExit());
+
         // Ending the first process of a PID namespace makes the kernel kill all others in it.
         _init.Dispose();
         foreach (ProgramRun run in _started)

@@ -15,6 +15,8 @@ internal sealed class ProgramRun : IDisposable
     private readonly ConcurrentQueue<string> _errors = new();
     private readonly bool _killsTree;
     private readonly Action<string>? _log;
+    private readonly string _owner = ProcessFailuresAttribute.CurrentOwner;
+    private volatile bool _isExitExpected;
     private volatile bool _isOutputClosed;
     private int _linesRead;
 
@@ -35,11 +37,19 @@ internal sealed class ProgramRun : IDisposable
         _process.ErrorDataReceived += (_, line) => Keep(_errors, line.Data);
         _process.BeginOutputReadLine();
         _process.BeginErrorReadLine();
+        _process.Exited += (_, _) => RecordFailure();
+        _process.EnableRaisingEvents = true;
     }
 
     public int Pid => _process.Id;
 
     public bool HasExited => _process.HasExited;
+
+    /// <summary>For example "exit code 139 (signal 11)". Like a shell, .NET adds 128 to the number of a fatal signal.</summary>
+    public string Status =>
+        !HasExited
+            ? "no exit code yet"
+            : $"exit code {_process.ExitCode}{(_process.ExitCode - 128 is > 0 and <= 64 and var signal ? $" (signal {signal})" : "")}";
 
     public IReadOnlyCollection<string> Output => _output;
 
@@ -137,6 +147,7 @@ internal sealed class ProgramRun : IDisposable
     /// <returns>Its exit code.</returns>
     public async Task<int> TerminateAsync(string signal = "TERM")
     {
+        ExpectExit();
         await SignalAsync(_process.Id, signal);
         return (await WaitAsync()).ExitCode;
     }
@@ -147,13 +158,24 @@ internal sealed class ProgramRun : IDisposable
         if (signal == "STOP")
         {
             // Each thread goes on until the kernel comes by.
-            await Eventually.Holds(() => Directory.EnumerateDirectories($"/proc/{pid}/task").All(thread => StateOf(thread) is 'T' or ' '), "the process stands still");
+            await Eventually.Holds(
+                () => Directory.EnumerateDirectories($"/proc/{pid}/task").All(thread => StateOf(thread) is 'T' or ' '),
+                "the process stands still"
+            );
         }
+    }
+
+    /// <summary>From now on, an exit is the test's own doing, and is not recorded as a failure.</summary>
+    public void ExpectExit()
+    {
+        RecordFailure();
+        _isExitExpected = true;
     }
 
     /// <summary>Kills the process if it still runs, and waits until its output has ended.</summary>
     public void Kill()
     {
+        ExpectExit();
         if (!_process.HasExited)
         {
             _process.Kill(_killsTree);
@@ -169,8 +191,17 @@ internal sealed class ProgramRun : IDisposable
 
     private static string[] CommandOf(string file) => ["dotnet", "exec", Path.Combine(AppContext.BaseDirectory, file)];
 
-    private void Fail(string reason) =>
-        Assert.Fail($"{string.Join(' ', _process.StartInfo.ArgumentList.Skip(1))} {reason}. It wrote:\n{Text}{ErrorText}");
+    private string CommandLine => string.Join(' ', _process.StartInfo.ArgumentList.Skip(1));
+
+    private void Fail(string reason) => Assert.Fail($"{CommandLine} {reason}. It wrote:\n{Text}{ErrorText}");
+
+    private void RecordFailure()
+    {
+        if (!_isExitExpected && _process is { HasExited: true, ExitCode: not 0 })
+        {
+            ProcessFailuresAttribute.Record(_owner, $"{CommandLine} ended with {Status}.");
+        }
+    }
 
     private bool Keep(ConcurrentQueue<string> lines, string? line)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Events;
+using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Demo.Reporting;
 using NexaLoak.Orchestrator.Processes;
 
@@ -21,6 +22,7 @@ internal sealed class NetworkRun(INetworkScenario scenario, TimeSpan length, boo
     public async Task<bool> RunAsync(bool isXray)
     {
         using var stop = new StopSignal();
+        using var failed = new FailedChildren();
         await using IDemoReporter reporter = isJson ? new JsonReporter(output) : new LineReporter(output);
         string? error = null;
         try
@@ -34,6 +36,11 @@ internal sealed class NetworkRun(INetworkScenario scenario, TimeSpan length, boo
         catch (Exception failure) when (failure is DemoException or OperatorException)
         {
             error = failure.Message;
+        }
+
+        if (error is not null)
+        {
+            await Console.Error.WriteAsync(failed.Text);
         }
 
         reporter.Report(new ScenarioEvent(scenario.Name, error is null, error));

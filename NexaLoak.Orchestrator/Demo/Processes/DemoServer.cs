@@ -110,6 +110,9 @@ internal sealed class DemoServer : IAsyncDisposable
         }
     }
 
+    /// <summary>The exit code of its last process that has ended.</summary>
+    public int ExitCode { get; private set; }
+
     /// <summary>The last lines that its process wrote.</summary>
     public IReadOnlyList<string> LastLines => _process?.LastLines ?? [];
 
@@ -187,7 +190,7 @@ internal sealed class DemoServer : IAsyncDisposable
 
     private async Task WatchAsync(ChildProcess process)
     {
-        await process.Exited;
+        ExitCode = await process.Exited;
         bool byUs;
         lock (_gate)
         {

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
@@ -46,7 +47,7 @@ internal sealed class Adopt : IScenario
         await FindAsync(asked, own, cancellationToken);
         Require(context.Cloud.Records.Where(record => !IsOurs(record)).SequenceEqual(before), "The dry run changed a record.");
         CommandRun adopted = await CommandRun.RunAsync(["dns", "adopt", "--config", asked.Configuration], cancellationToken);
-        Require(adopted.ExitCode == 0, $"'nexaloak dns adopt' failed: {adopted.Text}");
+        Require(adopted.ExitCode == 0, $"'nexaloak dns adopt' failed with {ExitStatus.Describe(adopted.ExitCode)}: {adopted.Text}");
         bool taken = await context.Fleet.Board.WaitAsync(() => own.All(record => IsTaken(context.Cloud, record)), Deadline, cancellationToken);
         Require(taken, $"After {Deadline.TotalSeconds:0} s some records are not adopted. The command printed: {adopted.Text}");
         RequireInPlace(context.Cloud, own);

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Observation;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
@@ -151,7 +152,8 @@ internal sealed class ScenarioContext(DemoFleet fleet, Func<string, int> deletio
     public static async Task<string> CommandAsync(CancellationToken cancellationToken, params string[] arguments)
     {
         CommandRun run = await CommandRun.RunAsync(arguments, cancellationToken);
-        return run.ExitCode == 0 ? run.Text : throw new DemoException($"'nexaloak {string.Join(' ', arguments.Take(2))} …' failed: {run.Text}");
+        return run.ExitCode == 0 ? run.Text : throw new DemoException(
+            $"'nexaloak {string.Join(' ', arguments.Take(2))} …' failed with {ExitStatus.Describe(run.ExitCode)}: {run.Text}");
     }
 
     /// <summary>Waits for something that has to come true.</summary>

@@ -130,7 +130,7 @@ internal sealed class Browser : IAsyncDisposable
         await Eventually.Holds(
             () =>
             {
-                Assert.That(_process.HasExited, Is.False, "the browser ended at its start");
+                Assert.That(_process.HasExited, Is.False, $"the browser ended at its start, with {_process.Status}");
                 lines = File.Exists(announcement) ? File.ReadAllLines(announcement) : [];
                 return lines.Length == 2;
             },

@@ -48,6 +48,7 @@ public sealed class DemoTests
 
         await ProgramRun.SignalAsync(demo.PidOf(follower), "KILL");
         JsonElement killed = await demo.WaitForAsync("killed", happened => happened.GetProperty("node").GetString() == follower);
+        Assert.That(killed.GetProperty("exit_code").GetInt32(), Is.EqualTo(128 + 9));
         JsonElement unassigned = await demo.WaitForAsync("unassigned", happened => happened.GetProperty("node").GetString() == follower);
         bool isServiceLeft = demo.VpnPidOf(follower) is { } service && DemoProcess.Runs(service);
         using var http = new HttpClient();

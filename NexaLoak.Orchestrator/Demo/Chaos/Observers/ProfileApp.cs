@@ -72,7 +72,10 @@ internal sealed partial class ProfileApp : IAsyncDisposable
     {
         if (_process.Exited.IsCompleted)
         {
-            throw new DemoException($"{_process.Name} has exited: {string.Join(' ', _process.LastLines.TakeLast(2))} Check its version.");
+            string output = string.Join(' ', _process.LastLines.TakeLast(2));
+            throw new DemoException(
+                $"{_process.Name} ended with {ExitStatus.Describe(await _process.Exited)}: {output} Check its version."
+            );
         }
 
         try

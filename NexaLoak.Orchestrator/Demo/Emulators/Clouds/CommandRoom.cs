@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 
@@ -12,13 +13,25 @@ internal sealed class CommandRoom(string command) : IMachineRoom
     {
         string file = Path.Combine(Path.GetTempPath(), string.Create(CultureInfo.InvariantCulture, $"nexaloak-machine-{Environment.ProcessId}-{machine.Number}"));
         await File.WriteAllTextAsync(file, machine.UserData, cancellationToken);
-        return new RunningMachine(Process.Start(command, [machine.Address, file]), file);
+        Process process = Process.Start(command, [machine.Address, file]);
+        process.Exited += ReportFailure;
+        process.EnableRaisingEvents = true;
+        return new RunningMachine(process, file);
+    }
+
+    private static void ReportFailure(object? sender, EventArgs arguments)
+    {
+        if (sender is Process { ExitCode: not 0 and var code } process)
+        {
+            Console.Error.WriteLine($"The machine {process.StartInfo.ArgumentList[0]} ended with {ExitStatus.Describe(code)}.");
+        }
     }
 
     private sealed class RunningMachine(Process process, string file) : IAsyncDisposable
     {
         public async ValueTask DisposeAsync()
         {
+            process.Exited -= ReportFailure;
             process.Kill(entireProcessTree: true);
             await process.WaitForExitAsync();
             process.Dispose();

@@ -10,6 +10,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     private readonly Process _process;
     private readonly Queue<string> _lines = new();
     private bool _isDisposed;
+    private volatile bool _isKilled;
 
     public ChildProcess(string name, Process process)
     {
@@ -23,6 +24,9 @@ internal sealed class ChildProcess : IAsyncDisposable
         _process.StandardInput.Close();
         Exited = WaitAsync();
     }
+
+    /// <summary>Describes each child that ends with an error or by a signal, unless <see cref="KillAsync"/> ended it.</summary>
+    public static event Action<string>? Failed;
 
     /// <summary>Gets each line that the child writes.</summary>
     public event Action<string>? Said;
@@ -51,6 +55,7 @@ internal sealed class ChildProcess : IAsyncDisposable
     /// <summary>Ends the child at once, as a crash would (SIGKILL), and waits for its end.</summary>
     public async Task KillAsync()
     {
+        _isKilled |= !_process.HasExited;
         _process.Kill();
         await Exited;
     }
@@ -69,6 +74,11 @@ internal sealed class ChildProcess : IAsyncDisposable
     private async Task<int> WaitAsync()
     {
         await _process.WaitForExitAsync();
+        if (_process.ExitCode != 0 && !_isKilled)
+        {
+            Failed?.Invoke($"{Name} (pid {Pid}) ended with {ExitStatus.Describe(_process.ExitCode)}.");
+        }
+
         return _process.ExitCode;
     }
 
