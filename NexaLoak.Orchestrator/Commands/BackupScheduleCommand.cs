@@ -29,7 +29,9 @@ internal static class BackupScheduleCommand
     };
     private static readonly Option<string?> Upload = new("--upload")
     {
-        Description = "URL to which the leader uploads each backup by HTTP PUT, such as a WebDAV directory; none to stop.",
+        Description =
+            "URL to which the leader uploads each backup by HTTP PUT, such as a WebDAV directory; none to stop. "
+            + "If a test upload fails, the command asks in a terminal, and otherwise warns.",
         HelpName = "URL",
     };
 

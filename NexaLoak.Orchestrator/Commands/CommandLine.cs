@@ -44,6 +44,11 @@ internal static class CommandLine
 
         try
         {
+            if (UsageErrors.FindWarning(parsed) is { } warning)
+            {
+                await Confirmation.ForWarnings(parsed).HandleAsync(warning, CancellationToken.None);
+            }
+
             // Each command ends by its own rules when it is told to stop.
             return await parsed.InvokeAsync(
                 new InvocationConfiguration { EnableDefaultExceptionHandler = false, ProcessTerminationTimeout = null });

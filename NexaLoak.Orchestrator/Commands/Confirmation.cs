@@ -1,4 +1,5 @@
 using System.CommandLine;
+using NexaLoak.Orchestrator.Api.Operator;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -11,6 +12,12 @@ internal static class Confirmation
     /// <summary>Whether to ask: a person is at the terminal, and has not agreed in advance.</summary>
     public static bool ShouldAsk(ParseResult arguments) =>
         !arguments.GetValue(Yes) && !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
+
+    /// <summary>For a probable mistake: asks in a terminal, and only warns a script.</summary>
+    public static WarningHandler ForWarnings(ParseResult arguments) =>
+        ShouldAsk(arguments) && !arguments.GetValue(LocalNode.Json)
+            ? new(Asks: true, (warning, cancellation) => AskAsync($"Warning: {warning}\nContinue anyway?", cancellation))
+            : new(Asks: false, (warning, cancellation) => Console.Error.WriteLineAsync($"Warning: {warning}".AsMemory(), cancellation));
 
     /// <summary>Asks, and returns if the answer is yes.</summary>
     /// <exception cref="OperatorException">The answer is anything else.</exception>

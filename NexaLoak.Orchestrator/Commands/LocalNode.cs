@@ -36,14 +36,15 @@ internal static class LocalNode
     public static OperatorClient Connect(ParseResult arguments, TimeSpan? patience = null, string? distrusted = null)
     {
         bool wantsJson = arguments.GetResult(Json) is not null && arguments.GetValue(Json);
+        WarningHandler warnings = Confirmation.ForWarnings(arguments);
         if (FindFleet(arguments, distrusted) is { } fleet)
         {
-            return new OperatorClient(fleet, patience) { WantsJson = wantsJson };
+            return new OperatorClient(fleet, patience) { WantsJson = wantsJson, Warnings = warnings };
         }
 
         return arguments.GetValue(Config) is null && RemoteNode.FromEnvironment() is { } remote
-            ? new OperatorClient(remote.Api, remote.Token, patience) { WantsJson = wantsJson }
-            : new OperatorClient(Read(arguments).DataDirectory, patience) { WantsJson = wantsJson };
+            ? new OperatorClient(remote.Api, remote.Token, patience) { WantsJson = wantsJson, Warnings = warnings }
+            : new OperatorClient(Read(arguments).DataDirectory, patience) { WantsJson = wantsJson, Warnings = warnings };
     }
 
     /// <summary>The fleet of the operator's profile; <c>null</c> if there is none, or if another node takes precedence.</summary>

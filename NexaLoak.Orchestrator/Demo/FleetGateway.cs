@@ -11,7 +11,8 @@ namespace NexaLoak.Orchestrator.Demo;
 /// </summary>
 internal sealed class FleetGateway : IAsyncDisposable
 {
-    private static readonly string[] ForwardedHeaders = ["Authorization", "Accept", "Idempotency-Key", "X-Dry-Run", "Nexaloak-Dry-Run"];
+    private static readonly string[] ForwardedHeaders =
+        ["Authorization", "Accept", "Prefer", "Idempotency-Key", "X-Dry-Run", "Nexaloak-Dry-Run"];
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     // What changes something is answered once the fleet has agreed on it.
@@ -110,7 +111,8 @@ internal sealed class FleetGateway : IAsyncDisposable
             using HttpResponseMessage answer = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, patience.Token);
             context.Response.StatusCode = (int)answer.StatusCode;
             context.Response.ContentType = answer.Content.Headers.ContentType?.ToString();
-            foreach ((string name, IEnumerable<string> values) in answer.Headers.Where(header => header.Key is "Content-Security-Policy" or "Cache-Control"))
+            foreach ((string name, IEnumerable<string> values) in answer.Headers.Where(
+                header => header.Key is "Content-Security-Policy" or "Cache-Control" or "Nexaloak-Warning"))
             {
                 context.Response.Headers[name] = values.ToArray();
             }

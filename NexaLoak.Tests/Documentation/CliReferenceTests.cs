@@ -23,6 +23,8 @@ public sealed class CliReferenceTests
             """
             `nexaloak help COMMAND` shows the same information in a terminal, and [`nexaloak completion`](#nexaloak-completion) sets up
             tab completion. The exit code is 0 on success, 1 on failure and 2 for a usage error, unless a command lists others.
+            A command that is valid, but probably a mistake, asks first in a terminal. In a script, or with `--json`, it runs with a warning
+            on standard error.
             """
         );
         (string Title, Command[] Commands)[] groups = [.. CommandGroups.Of(InProcessCli.Root)];

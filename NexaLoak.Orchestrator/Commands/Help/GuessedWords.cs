@@ -3,7 +3,7 @@ using System.CommandLine.Parsing;
 
 namespace NexaLoak.Orchestrator.Commands.Help;
 
-/// <summary>Keeps a guessed subcommand, such as <c>list</c>, from becoming an announcement, a name or a file.</summary>
+/// <summary>Finds a guessed subcommand, such as <c>list</c>, that would become an announcement, a name or a file.</summary>
 internal static class GuessedWords
 {
     private static readonly string[] Verbs =

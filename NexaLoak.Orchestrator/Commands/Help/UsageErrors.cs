@@ -16,6 +16,28 @@ internal static class UsageErrors
         return problem is null ? null : $"{problem} See '{command.FullName()} --help'.";
     }
 
+    /// <summary>What is probably a mistake in a command line that can run; <c>null</c> for nothing.</summary>
+    public static string? FindWarning(ParseResult parsed)
+    {
+        string command = parsed.CommandResult.Command.FullName();
+        string? warning =
+            parsed.Action is HelpPage ? null
+            : GuessedWords.In(parsed.CommandResult) is { } guess && Values(parsed).Contains(guess)
+                ? $"'{guess.Value}' looks like a command, but {command} takes it as a name or a text."
+            : command == "nexaloak secrets set" && Positionals(parsed).Select(SecretNameRules.Meant).FirstOrDefault() is { } secret
+                ? $"This name only resembles that of a secret which the fleet uses. Did you mean '{command} {secret}'?"
+            : AmountWithoutOption(parsed);
+        return warning is null ? null : $"{warning} To avoid this warning, put the value last, after '--'.";
+    }
+
+    private static string? AmountWithoutOption(ParseResult parsed) =>
+        (
+            from word in SpareValues(parsed)
+            let option = Suggestions.ForValue(parsed.CommandResult.Command, word)
+            where option is not null
+            select $"'{word}' looks like an amount, which needs an option before it. Did you mean '{option}'?"
+        ).FirstOrDefault();
+
     private static string? UnknownHelpTopic(ParseResult parsed) =>
         parsed.CommandResult.Command.Subcommands.Count > 0 && parsed.UnmatchedTokens is [[not '-', ..] word, ..]
             ? Unknown(parsed, word)
@@ -29,19 +51,6 @@ internal static class UsageErrors
             return $"{command.FullName()} would read '{flag}' as a value, not as a dry run, so nothing was done.";
         }
 
-        if (GuessedWords.In(parsed.CommandResult) is { } guess && Values(parsed).Contains(guess))
-        {
-            return $"'{guess.Value}' looks like a command, so nothing was done. If it is a name or a text, put '--' before it.";
-        }
-
-        if (
-            command.FullName() == "nexaloak secrets set"
-            && Positionals(parsed).Select(SecretNameRules.Meant).FirstOrDefault() is { } secret
-        )
-        {
-            return $"Nothing was stored. Did you mean 'nexaloak secrets set {secret}'? Put a name of your own last, after '--'.";
-        }
-
         if (MistypedArgument(parsed) is { } mistyped)
         {
             return Unknown(parsed, mistyped);
@@ -52,14 +61,14 @@ internal static class UsageErrors
             return $"{Unknown(parsed, option)} If it is a name or a text, put '--' before it.";
         }
 
-        if (SpareValues(parsed).FirstOrDefault(word => Suggestions.ForValue(command, word) is not null) is { } amount)
-        {
-            return $"'{amount}' needs an option before it. Did you mean '{Suggestions.ForValue(command, amount)}'?";
-        }
-
         if (parsed.Errors.Count == 0)
         {
             return null;
+        }
+
+        if (AmountWithoutOption(parsed) is { } amount)
+        {
+            return amount;
         }
 
         if (parsed.UnmatchedTokens is [var unmatched, ..])

@@ -7,6 +7,8 @@ internal sealed record ApiReply(int Status, string? MediaType, string Body, Dict
 {
     public JsonNode Json => JsonNode.Parse(Body)!;
 
+    public string? Warning => Headers.GetValueOrDefault("Nexaloak-Warning");
+
     /// <summary>The status and the error code, such as "404 not_found".</summary>
     public string Outcome => MediaType == "application/problem+json" ? $"{Status} {Json["code"]}" : $"{Status}";
 

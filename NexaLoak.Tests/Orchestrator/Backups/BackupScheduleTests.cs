@@ -82,13 +82,14 @@ internal sealed class BackupScheduleTests
         BackupPlanReader plans = fleet.ServicesOf(0).GetRequiredService<BackupPlanReader>();
         await fleet.Connect().V2Async("POST", "backup/key");
 
-        Assert.That((await ScheduleAsync(fleet, new JsonObject { ["upload"] = right, ["everyHours"] = 6 })).Status, Is.EqualTo(200));
-        Assert.That($"{await ScheduleAsync(fleet, new JsonObject { ["upload"] = wrong })}", Does.Contain("HTTP 403"));
-        Assert.That($"{await PatchAsync("upload", wrong)}", Does.Contain("HTTP 403").And.Not.Contain("mistyped"));
+        Assert.That((await ScheduleAsync(fleet, new JsonObject { ["upload"] = wrong })).Warning, Does.Contain("HTTP 403"));
+        ApiReply accepted = await ScheduleAsync(fleet, new JsonObject { ["upload"] = right, ["everyHours"] = 6 });
+        Assert.That((accepted.Status, accepted.Warning), Is.EqualTo((200, (string?)null)));
+        Assert.That((await PatchAsync("upload", wrong)).Warning, Does.Contain("HTTP 403").And.Not.Contain("mistyped"));
 
         await store.StopAsync();
-        Assert.That($"{await PatchAsync("upload", wrong)}", Does.Contain("the connection failed"));
-        await PatchAsync("keep", 30);
+        Assert.That((await PatchAsync("upload", right)).Warning, Does.Contain("the connection failed"));
+        Assert.That((await PatchAsync("keep", 30)).Warning, Is.Null);
         Assert.That((plans.Current.Every.TotalHours, plans.Current.Kept, plans.Current.Upload?.AbsoluteUri), Is.EqualTo((6.0, 30, right)));
 
         await PatchAsync("upload", null);

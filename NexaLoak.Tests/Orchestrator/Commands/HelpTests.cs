@@ -50,6 +50,7 @@ public sealed class HelpTests
             {
                 string[] arguments = InProcessCli.ArgumentsOf(example);
                 Assert.That(InProcessCli.Parse(arguments, UsageErrors.Find), Is.Null, example);
+                Assert.That(InProcessCli.Parse(arguments, UsageErrors.FindWarning), Is.Null, example);
                 Assert.That(
                     expected,
                     Does.Contain(InProcessCli.Parse(arguments, parsed => parsed.CommandResult.Command.FullName())),

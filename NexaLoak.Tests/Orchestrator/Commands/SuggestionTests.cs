@@ -33,7 +33,6 @@ public sealed class SuggestionTests
     [TestCase("servers restart n2", "nexaloak vpn restart")]
     [TestCase("node logs", "nexaloak servers logs")]
     [TestCase("vpn logs", "nexaloak servers logs")]
-    [TestCase("alerts mute 1h", "--hours")]
     [TestCase("alerts mute n2 30m", "--hours")]
     [TestCase("alerts mute --for 1h", "--hours")]
     [TestCase("users add anna 30d", "--expires")]
@@ -42,7 +41,6 @@ public sealed class SuggestionTests
     [TestCase("admin tokens add monitor --read-only", "--scope")]
     [TestCase("servers logs n2 --tail 5", "nexaloak servers logs … | tail")]
     [TestCase("admin audit --user alice", "nexaloak admin audit … | grep TEXT")]
-    [TestCase("secrets set cloudflare-token --file token", "nexaloak secrets set cloudflare")]
     [TestCase("incidents", "nexaloak alerts history")]
     [TestCase("upgrade --check", "nexaloak upgrade show")]
     [TestCase("users top", "nexaloak users list")]
@@ -89,7 +87,15 @@ public sealed class SuggestionTests
     [TestCase("admin tokens add help")]
     [TestCase("snapshot key show")]
     [TestCase("mesh send list")]
-    public void A_guessed_verb_creates_nothing(string line) => Assert.That(ErrorOf(line), Does.Contain("looks like a command"));
+    public void A_guessed_verb_gets_a_warning(string line) => A_probable_mistake_is_no_error(line, "looks like a command");
+
+    [TestCase("alerts mute 1h", "Did you mean '--hours'?")]
+    [TestCase("secrets set cloudflare-token --file token", "Did you mean 'nexaloak secrets set cloudflare'?")]
+    public void A_probable_mistake_is_no_error(string line, string warning)
+    {
+        Assert.That(ErrorOf(line), Is.Null);
+        Assert.That(WarningOf(line), Does.Contain(warning));
+    }
 
     [TestCase("users add -- list")]
     [TestCase("users show list")]
@@ -107,12 +113,15 @@ public sealed class SuggestionTests
     [TestCase("clouds -")]
     [TestCase("clouds clouds.json")]
     [TestCase("users add --help")]
+    [TestCase("users add list --help")]
     [TestCase("--version")]
-    public void A_valid_line_is_left_alone(string line) => Assert.That(ErrorOf(line), Is.Null);
+    public void A_valid_line_is_left_alone(string line) => Assert.That(ErrorOf(line) ?? WarningOf(line), Is.Null);
 
     [Test]
     public void A_group_without_a_command_lists_its_commands() =>
         Assert.That(ErrorOf("tokens"), Is.EqualTo("nexaloak tokens needs a command: add, list, remove. See 'nexaloak tokens --help'."));
 
     private static string? ErrorOf(string line) => InProcessCli.Parse(line.Split(' '), UsageErrors.Find);
+
+    private static string? WarningOf(string line) => InProcessCli.Parse(line.Split(' '), UsageErrors.FindWarning);
 }

@@ -55,9 +55,9 @@ public sealed class TokenRotationTests
         {
             string[] remove = ["secrets", "remove", "cloudflare", "--config", files.Config];
             await files.WaitForLeaderAsync();
-            Assert.That((await ProgramRun.RunAsync(remove)).Errors, Has.One.Contains("was not removed"), "the only token");
-            await File.WriteAllTextAsync(TokenFile(files), after.Token);
-            (await ProgramRun.RunAsync(remove)).Require();
+            ProgramResult removed = await ProgramRun.RunAsync(remove);
+            removed.Require();
+            Assert.That(removed.Errors, Has.One.Contains("cannot update DNS"), "the only token");
         });
     }
 

@@ -33,7 +33,7 @@ public sealed class UserAdministrationTests
     }
 
     [Test]
-    public async Task A_past_expiry_for_all_active_users_needs_force()
+    public async Task A_past_expiry_for_all_active_users_warns_unless_it_is_forced()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 1);
         foreach (string name in (string[])["a", "b", "c", "d"])
@@ -41,12 +41,18 @@ public sealed class UserAdministrationTests
             await fleet.Connect().V2Async("POST", "users", $$"""{ "name": "{{name}}" }""");
         }
 
-        Assert.That((await ExpireAsync(""" "names": ["a", "b"] """)).Status, Is.EqualTo(200));
-        Assert.That((await ExpireAsync(""" "names": ["c", "d"] """)).Body, Does.Contain("every active user would be locked out"));
-        Assert.That((int?)(await ExpireAsync(""" "names": ["c", "d"], "force": true """)).Json["changed"], Is.EqualTo(2));
+        Assert.That(await WarningOfAsync(""" "names": ["a", "b"] """), Is.Null);
+        Assert.That(await WarningOfAsync(""" "names": ["c", "d"] """), Does.Contain("locks out all 2 active users"));
+        Assert.That(await WarningOfAsync(""" "names": ["c", "d"] """, "never"), Is.Null);
+        Assert.That(await WarningOfAsync(""" "names": ["c", "d"], "force": true """), Is.Null);
 
-        Task<ApiReply> ExpireAsync(string fields) =>
-            fleet.Connect().V2Async("POST", "user-changes", $$"""{ "action": "edit", "expiresText": "2020-12-31", {{fields}} }""");
+        async Task<string?> WarningOfAsync(string fields, string expiry = "2020-12-31")
+        {
+            string edit = $$"""{ "action": "edit", "expiresText": "{{expiry}}", {{fields}} }""";
+            ApiReply reply = await fleet.Connect().V2Async("POST", "user-changes", edit);
+            Assert.That((int?)reply.Json["changed"], Is.EqualTo(2), reply.Body);
+            return reply.Warning;
+        }
     }
 
     [Test]

@@ -150,7 +150,10 @@ internal static class BackupOperations
             context.RequireMayRunPrograms("nexaloak backup schedule --public-key");
         }
 
-        await TestNewTargetAsync(plan, context);
+        if (await TestNewTargetAsync(plan, context) is { } failure)
+        {
+            context.Warn(failure);
+        }
 
         // A replica that lags must not bring back a key that was replaced.
         IFleetSecrets secrets = context.Get<IFleetSecrets>();
@@ -182,10 +185,10 @@ internal static class BackupOperations
     }
 
     // Uri's own equality ignores the password.
-    private static Task TestNewTargetAsync(BackupPlan plan, RequestContext context) =>
+    private static async Task<Message?> TestNewTargetAsync(BackupPlan plan, RequestContext context) =>
         !context.IsDryRun && plan.Upload is { } url && url.AbsoluteUri != context.Get<BackupPlanReader>().Current.Upload?.AbsoluteUri
-            ? BackupUpload.TestAsync(new Uri(url, $"{context.Get<BackupMaker>().NameNow()}.test"), context.Cancellation)
-            : Task.CompletedTask;
+            ? await BackupUpload.TestAsync(new Uri(url, $"{context.Get<BackupMaker>().NameNow()}.test"), context.Cancellation)
+            : null;
 
     private static async Task<ServerConfirmationResponse> ConfirmAsync(ServerConfirmationRequest request, RequestContext context)
     {

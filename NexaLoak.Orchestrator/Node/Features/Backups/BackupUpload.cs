@@ -25,25 +25,24 @@ internal static class BackupUpload
     }
 
     /// <summary>Uploads a small file, because a backup may take longer than a caller waits.</summary>
-    /// <exception cref="OperatorException">The target has not accepted it.</exception>
-    public static async Task TestAsync(Uri url, CancellationToken cancellationToken)
+    /// <returns>A warning if the target has not accepted it.</returns>
+    public static async Task<Message?> TestAsync(Uri url, CancellationToken cancellationToken)
     {
         using HttpClient http = OutgoingHttp.Create(TestTimeout);
         using var content = new ByteArrayContent("This file tested the upload of backups. You can delete it.\n"u8.ToArray());
         try
         {
             await PutAsync(http, url, content, cancellationToken).ConfigureAwait(false);
+            return null;
         }
         catch (Exception error)
             when (error is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
             string reason = error is HttpRequestException { StatusCode: { } status } ? $"HTTP {(int)status}" : OutgoingHttp.Describe(error);
-            throw OperatorException.Invalid(
-                Message.Of(
-                    "upload_test_failed",
-                    $"The test upload to {url.Host:host} failed, so nothing was changed: {reason:reason}. "
-                        + $"The URL must accept HTTP PUT with Basic authentication or none, as WebDAV does."
-                )
+            return Message.Of(
+                "upload_test_failed",
+                $"The test upload to {url.Host:host} failed: {reason:reason}. "
+                    + $"The URL must accept HTTP PUT with Basic authentication or none, as WebDAV does."
             );
         }
     }

@@ -63,7 +63,7 @@ internal static class SecretOperations
 
         if (request.Value.Length == 0)
         {
-            await RequireRemovableAsync(request.Name, context);
+            await WarnOfLastTokenAsync(request.Name, context);
         }
 
         string value = Normalize(request.Name, request.Value, context);
@@ -92,12 +92,12 @@ internal static class SecretOperations
     private static async Task<RemovedResponse> DeleteAsync(NameRequest request, RequestContext context)
     {
         RequireRight(request.Name, context);
-        await RequireRemovableAsync(request.Name, context);
+        await WarnOfLastTokenAsync(request.Name, context);
         await context.Get<IFleetSecrets>().SetAsync(request.Name, "", context.Caller.Name, context.Cancellation);
         return new RemovedResponse(request.Name);
     }
 
-    private static async Task RequireRemovableAsync(string name, RequestContext context)
+    private static async Task WarnOfLastTokenAsync(string name, RequestContext context)
     {
         if (
             name == SecretNames.Cloudflare
@@ -105,8 +105,8 @@ internal static class SecretOperations
             && await context.Get<TokenFile>().TryReadAsync(context.Cancellation) is null
         )
         {
-            throw new OperatorException(
-                $"The secret {name} was not removed: this server has no token file, and could no longer update DNS. "
+            context.Warn(
+                $"Without the secret {name}, this server cannot update DNS, because it has no token file. "
                     + $"To replace the token, run {Credential.RemedyFor(name)}."
             );
         }

@@ -53,7 +53,7 @@ export async function call<R extends Route>(route: R, request: RequestOf<R>, opt
 
   const { response, content } = await send(`api/v2${path}${String(query) && `?${query}`}`, {
     method,
-    headers: { ...credentials(), ...options.key && { "Idempotency-Key": options.key } },
+    headers: { ...credentials(), Prefer: "handling=strict", ...options.key && { "Idempotency-Key": options.key } },
     body: hasJsonBody ? JSON.stringify(Object.fromEntries(fields)) : options.upload,
   });
   const fileName = /filename="?([^";]+)/.exec(response.headers.get("Content-Disposition") ?? "")?.[1];

@@ -70,6 +70,8 @@ function askToChange(title: string, target: Partial<Change>, content: Child): vo
       ...target,
       ...kinds[kindOf(values)].read?.(values),
       ...previewed && { selection: previewed.selection, ...forceFor(previewed.impact) },
+      // The preview has already warned of this.
+      ...previewed?.action === "edit" && Boolean(previewed.impact?.loseAccess) && { force: true },
     }),
     preview,
     done: ({ action, changed: count }) => {

@@ -64,6 +64,9 @@ internal sealed class OperatorClient : IDisposable
     /// <summary>A key for the next commands, so that each is carried out once however often it is sent; <c>null</c> for none.</summary>
     public string? Key { get; init; }
 
+    /// <summary>Receives the node's <see cref="RequestWarnings"/>.</summary>
+    public WarningHandler? Warnings { get; init; }
+
     /// <summary>Runs an operation through API v2. A node without that API gives <see cref="ApiError.NotFound"/>.</summary>
     public async Task<TResponse> CallAsync<TRequest, TResponse>(
         ApiOperation<TRequest, TResponse> operation, TRequest request, CancellationToken cancellationToken, bool isDryRun = false)
@@ -146,11 +149,9 @@ internal sealed class OperatorClient : IDisposable
             string? remote = _channel is null ? null : await _channel.OpenAsync(cancellationToken);
             long uploadBytes = _socket is null ? request.Content?.Headers.ContentLength ?? 0 : 0;
             TimeSpan timeout = _timeout + TimeSpan.FromSeconds(uploadBytes / MinBytesPerSecond);
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            deadline.CancelAfter(timeout);
             try
             {
-                using HttpResponseMessage answer = await _http.SendAsync(request, deadline.Token);
+                using HttpResponseMessage answer = await SendWithWarningsAsync(request, timeout, cancellationToken);
                 if (answer.IsSuccessStatusCode)
                 {
                     return await read(answer.Content);
@@ -177,6 +178,43 @@ internal sealed class OperatorClient : IDisposable
             {
                 throw new OperatorException($"The node did not answer within {timeout.TotalSeconds:0} s. Check 'nexaloak status'.", error);
             }
+        }
+    }
+
+    private async Task<HttpResponseMessage> SendWithWarningsAsync(HttpRequestMessage request, TimeSpan timeout, CancellationToken token)
+    {
+        if (Warnings is { Asks: true })
+        {
+            request.Headers.Add(RequestWarnings.PreferHeader, RequestWarnings.Strict);
+        }
+
+        HttpResponseMessage response = await SendOnceAsync(request);
+        if (Warnings is null || RequestWarnings.In(response) is not { } warning)
+        {
+            return response;
+        }
+
+        await Warnings.HandleAsync(warning, token);
+        if (!Warnings.Asks || response.IsSuccessStatusCode)
+        {
+            return response;
+        }
+
+        response.Dispose();
+        using var confirmed = new HttpRequestMessage(request.Method, request.RequestUri) { Content = request.Content };
+        foreach ((string name, IEnumerable<string> values) in request.Headers.Where(header => header.Key != RequestWarnings.PreferHeader))
+        {
+            confirmed.Headers.Add(name, values);
+        }
+
+        return await SendOnceAsync(confirmed);
+
+        // The time that a person takes to answer does not count.
+        async Task<HttpResponseMessage> SendOnceAsync(HttpRequestMessage message)
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(token);
+            deadline.CancelAfter(timeout);
+            return await _http.SendAsync(message, deadline.Token);
         }
     }
 

@@ -33,7 +33,11 @@ internal static class BulkChanges
             : null;
         if (request.Action == "edit" && LockoutBy(change, changed, fleet, now) is { } lockout)
         {
-            impact = request.Force is true || context.IsDryRun ? lockout : throw new OperatorException(ImpactText.Refusal(lockout));
+            impact = impact is { LocksOutEveryone: true } ? impact : lockout;
+            if (request.Force is not true && !context.IsDryRun)
+            {
+                context.Warn($"This edit locks out all {lockout.ActiveUsers} active users, and replaces their own limits.");
+            }
         }
 
         if (!context.IsDryRun)
@@ -61,7 +65,7 @@ internal static class BulkChanges
     {
         int lost = changed.Count(user => user.IsServed(nowUnixMs) && !UserChanges.Apply(user, change, nowUnixMs).IsServed(nowUnixMs));
         return lost > 1 && lost == fleet.Users.Users.Values.Count(user => user.IsServed(nowUnixMs))
-            ? new AccessImpact(lost, lost, 0, 0, 0, 0, LocksOutEveryone: true, ["The new expiry is in the past."])
+            ? new AccessImpact(lost, lost, 0, 0, 0, 0, LocksOutEveryone: false, ["The new expiry is in the past."])
             : null;
     }
 

@@ -1,0 +1,71 @@
+using Microsoft.Extensions.DependencyInjection;
+using NexaLoak.Orchestrator.Features.Backups;
+using NexaLoak.Tests.Orchestrator.Api;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Commands;
+
+/// <summary>A probable mistake asks in a terminal, and only warns a script.</summary>
+[Platform("Linux")]
+[Long]
+[TestFixture("script")]
+[TestFixture("y")]
+[TestFixture("n")]
+internal sealed class WarningTests(string answer)
+{
+    private EmbeddedFleet _fleet = null!;
+
+    [OneTimeSetUp]
+    public async Task StartFleet() => _fleet = await EmbeddedFleet.StartAsync(voters: 1);
+
+    [OneTimeTearDown]
+    public async Task StopFleet() => await _fleet.DisposeAsync();
+
+    [Test]
+    public Task A_name_like_a_command() =>
+        AssertAsync("users add RM", "looks like a command", () => _fleet.State.Users.Users.ContainsKey("RM"));
+
+    [Test]
+    public Task A_name_like_a_secret_of_the_fleet() =>
+        AssertAsync($"secrets set backups --file {_fleet.Files.Config}", "Did you mean 'nexaloak secrets set backup'?", () =>
+            _fleet.State.Secrets.Secrets.ContainsKey("backups")
+        );
+
+    [Test]
+    public async Task An_upload_target_that_refuses()
+    {
+        await using var target = StubServer.Build();
+        await target.StartAsync();
+        await _fleet.Connect().V2Async("POST", "backup/key");
+        BackupPlanReader plans = _fleet.ServicesOf(0).GetRequiredService<BackupPlanReader>();
+
+        await AssertAsync($"snapshot schedule --upload {target.Urls.Single()}/", "HTTP 404", () => plans.Current.Upload is not null);
+    }
+
+    [Test]
+    public async Task A_past_expiry_for_all_users()
+    {
+        await _fleet.Connect().V2Async("POST", "users", """{ "name": "a" }""");
+        await _fleet.Connect().V2Async("POST", "users", """{ "name": "b" }""");
+
+        await AssertAsync(
+            $"users bulk edit --all --expires 2020-01-01{(answer == "script" ? " --yes" : "")}",
+            "locks out all",
+            () => !_fleet.State.Users.Users["a"].IsServed(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()),
+            earlierAnswers: "y"
+        );
+    }
+
+    private async Task AssertAsync(string line, string warning, Func<bool> isApplied, string earlierAnswers = "")
+    {
+        string[] words = [.. ProgramRun.Nexaloak, .. line.Split(' '), "--config", _fleet.Files.Config];
+        string terminal = $"printf '%s\\n' {earlierAnswers} {answer} | script -qec \"$0\" /dev/null";
+        ProgramResult result = await ProgramRun.RunCommandAsync(
+            answer == "script" ? words : ["sh", "-c", terminal, string.Join(' ', words.Select(word => $"'{word}'"))]
+        );
+
+        Assert.That(answer == "script" ? result.Errors : result.Output, Has.One.Contains(warning));
+        Assert.That(result.AllText.Contains("Continue anyway? [y/N]", StringComparison.Ordinal), Is.EqualTo(answer != "script"));
+        Assert.That((result.ExitCode, isApplied()), Is.EqualTo(answer == "n" ? (1, false) : (0, true)), result.AllText);
+    }
+}
