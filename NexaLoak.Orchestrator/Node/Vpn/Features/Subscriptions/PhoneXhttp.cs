@@ -20,7 +20,7 @@ internal static class PhoneXhttp
         string mode = server is { Security: "reality", Mode: "" or "auto", IsByName: false, HasFixedHost: false }
             ? "packet-up"
             : server.Mode;
-        JsonObject outbound = XrayOutbound.Of(WithOneIdleConnection(server) with { Mode = mode }, tag);
+        JsonObject outbound = XrayOutbound.Of(WithOneConnection(server) with { Mode = mode }, tag);
         if (!server.IsDatagram)
         {
             outbound["streamSettings"]!["sockopt"] = new JsonObject
@@ -33,14 +33,14 @@ internal static class PhoneXhttp
         return outbound;
     }
 
-    // By default XHTTP opens three connections, and a probe tests only one of them.
-    private static ClientServer WithOneIdleConnection(ClientServer server)
+    // By default XHTTP opens three connections. A probe tests only one, and after a change of network each would time out separately.
+    private static ClientServer WithOneConnection(ClientServer server)
     {
         // The operator's own settings win. The limits on reuse are Xray's defaults, which apply only if nothing is set.
         JsonNode extra = JsonNode.Parse(server.Extra.Length > 0 ? server.Extra : "{}", new() { PropertyNameCaseInsensitive = true })!;
         extra["xmux"] ??= new JsonObject
         {
-            ["maxConcurrency"] = "16-32",
+            ["maxConnections"] = 1,
             ["hMaxRequestTimes"] = "600-900",
             ["hMaxReusableSecs"] = "1800-3000",
         };
