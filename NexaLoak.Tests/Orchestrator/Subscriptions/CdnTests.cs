@@ -19,18 +19,18 @@ namespace NexaLoak.Tests.Orchestrator.Subscriptions;
 public sealed class CdnTests
 {
     private const string Name = "cdn.example.com";
-    private static readonly ClientServer Direct = new() { Title = "DE n1", Protocol = "vless", Host = "10.0.0.1", Port = 443, Id = "a", Security = "tls", ServerName = "vpn.example.com" };
+    private static readonly ClientServer Direct = new() { Title = "", Location = "DE n1", Protocol = "vless", Host = "10.0.0.1", Port = 443, Id = "a", Security = "tls", ServerName = "vpn.example.com" };
 
-    [TestCase(true, "DE n1, DE n1 ws, CDN ws")]
-    [TestCase(false, "CDN ws, DE n1, DE n1 ws")]
+    [TestCase(true, "DE n1, DE n1 WS, CDN WS")]
+    [TestCase(false, "CDN WS, DE n1, DE n1 WS")]
     public void Whoever_reaches_no_server_goes_through_it_first(bool reaches, string expected)
     {
-        ClientServer[] ways = [Direct, Direct with { Title = "DE n1 ws", Network = "ws", Path = "/way" }];
+        ClientServer[] ways = [Direct, Direct with { Network = "ws", Path = "/way" }];
         OrderedServer[] servers = [new(new FleetNode { Name = "n1", RaftId = 1, Address = "10.0.0.1", ServicePort = 443, ApiAddress = "", RegisteredUnixMs = 0 }, reaches ? ReachClass.Ok : ReachClass.Dark, [])];
         IReadOnlyList<ClientServer> all = CdnWays.Add(ways, servers, Name);
 
-        Assert.That(string.Join(", ", all.Select(way => way.Title)), Is.EqualTo(expected));
-        Assert.That(all.Single(way => way.Title == "CDN ws"), Is.EqualTo(ways[1] with { Title = "CDN ws", Location = "CDN", Host = Name, ServerName = Name, RequestHost = Name }));
+        Assert.That(string.Join(", ", all.Select(Locations.TitleOf)), Is.EqualTo(expected));
+        Assert.That(all.Single(way => way.Host == Name), Is.EqualTo(ways[1] with { Location = "CDN", Host = Name, ServerName = Name, RequestHost = Name }));
         Assert.That(CdnWays.Add(ways, servers, ""), Is.EqualTo(ways));
     }
 

@@ -31,8 +31,7 @@ internal static class CdnWays
                 .DistinctBy(way => (way.Protocol, way.Network, way.Path, way.Port))
                 .Select(way => way with
                 {
-                    Title = $"CDN {way.Network}", Host = name, ServerName = name, RequestHost = name, Fingerprint = "chrome",
-                    Location = "CDN",
+                    Location = "CDN", Host = name, ServerName = name, RequestHost = name, Fingerprint = "chrome",
                 }),
         ];
         return servers.Any(server => server.Obstacle is ReachClass.Ok or ReachClass.Unknown) ? [.. direct, .. through] : [.. through, .. direct];

@@ -25,7 +25,6 @@ internal static class NameEntries
             .Select(entry =>
                 entry with
                 {
-                    Title = name,
                     Location = "",
                     ReachesIpv6 = false,
                     Host = name,
