@@ -4,7 +4,6 @@ namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>A fleet of two loses each of its servers in turn.</summary>
 [Acceptance]
-[Nightly]
 [Parallelizable(ParallelScope.All)]
 public sealed class TwoServerTests
 {
@@ -46,6 +45,7 @@ public sealed class TwoServerTests
     }
 
     [Test]
+    [Nightly]
     public async Task The_advice_on_the_workstation_repairs_a_voter_behind_NAT_and_a_standby_that_moved_without_its_voter()
     {
         Prerequisites.Program("/usr/sbin/nft");

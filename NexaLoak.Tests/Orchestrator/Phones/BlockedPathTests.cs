@@ -1,18 +1,34 @@
+using System.Collections.Concurrent;
 using NexaLoak.Benchmarks.Phones.Device;
+using NexaLoak.Benchmarks.Phones.Internet;
+using NexaLoak.Benchmarks.Phones.Network;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Phones;
 
 /// <summary>Phones hold the profile of a default fleet while a censor blocks it. The output has the figures of the manual.</summary>
-[Nightly]
+[Long]
 [TestFixture(1)]
-[TestFixture(3)]
+[TestFixture(3, Category = "Nightly")]
 internal sealed class BlockedPathTests(int servers) : PhoneFixture(servers)
 {
     private const int PromisedSeconds = 60;
     private const int PromisedMegabytes = 100;
 
     [Test]
+    public async Task Xray_survives_a_block_of_port_443_that_stops_a_plain_link()
+    {
+        await using Phone link = await Phone.StartAsync(PhoneWith(App.VisionLink));
+        await using Phone profile = await Phone.StartAsync(PhoneWith(App.Xray));
+
+        Array.ForEach([link, profile], phone => phone.Line.Firewall.Drop(flow => Block.Port.Matches(flow, flow.Remote.Address)));
+
+        Assert.That((await link.RequestPageAsync(seconds: 10)).IsSuccess, Is.False);
+        Assert.That(Fleet.Servers.SelectMany(server => server.Addresses), Does.Contain(await profile.LoadPageAsync()));
+    }
+
+    [Test]
+    [Nightly]
     public async Task An_app_is_cheap_and_survives_each_rule_and_each_pair([ValueSource(nameof(Apps))] App app)
     {
         PhoneOptions phone = PhoneWith(app);
@@ -34,6 +50,7 @@ internal sealed class BlockedPathTests(int servers) : PhoneFixture(servers)
     }
 
     [Test]
+    [Nightly]
     public async Task The_block_of_Vision_spares_XHTTP_on_the_same_port()
     {
         await using Phone vision = await Phone.StartAsync(PhoneWith(App.VisionLink));
@@ -43,6 +60,27 @@ internal sealed class BlockedPathTests(int servers) : PhoneFixture(servers)
 
         await xhttp.LoadPageAsync();
         Assert.That((await vision.RequestPageAsync(seconds: 10)).IsSuccess, Is.False);
+    }
+
+    // After a change of network, each further connection would fail requests for five seconds.
+    [Test]
+    [Nightly]
+    public async Task XHTTP_carries_many_requests_on_one_connection()
+    {
+        await using Phone phone = await Phone.StartAsync(PhoneWith(App.Xray));
+        ConcurrentQueue<Flow> passed = [];
+        phone.Line.Firewall.Drop(flow => !flow.IsTcp || Block.Vision.Matches(flow, flow.Remote.Address));
+        await phone.LoadPageAsync();
+        phone.Line.Firewall.Drop(flow =>
+        {
+            passed.Enqueue(flow);
+            return false;
+        });
+
+        string[] parallel = "--http1.1 --parallel --parallel-immediate --parallel-max 70 --output page-#1".Split();
+        (await phone.RequestAsync(seconds: 60, [.. parallel, $"https://{Names.Ipv4Site}/bytes/30000?[1-70]"])).Require();
+
+        Assert.That(passed.Distinct().Count(flow => flow.FirstRecordSize is not null), Is.EqualTo(1));
     }
 
     // Only REALITY can send another name than that of the certificate, and it admits only Xray.

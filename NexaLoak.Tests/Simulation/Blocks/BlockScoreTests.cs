@@ -12,10 +12,10 @@ internal sealed class BlockScoreTests
     private const int FixedSeeds = 4;
     private const int Days = 6;
 
-    [Nightly]
+    [Long]
     [TestCase(Setup.Plain, 0.3)]
-    [TestCase(Setup.GlobalpingAndSpares, 0.6)]
-    [TestCase(Setup.GlobalpingAndProvider, 0.8)]
+    [TestCase(Setup.GlobalpingAndSpares, 0.6, Category = "Nightly")]
+    [TestCase(Setup.GlobalpingAndProvider, 0.8, Category = "Nightly")]
     public void Users_load_pages_and_nothing_is_wasted(Setup equipment, double minimum)
     {
         var score = new BlockScore();
