@@ -7,6 +7,7 @@
 #   ./test.sh --long        the long scenarios and searches
 #   ./test.sh --acceptance  the native package and the manual on Debian servers; as root. NEXALOAK_PACKAGE names a prebuilt package
 #   ./test.sh --all         all of the above with every seed, as .ci/run does
+#   ./test.sh --group=NAME  one part of --all: library, simulation, orchestrator or fleets
 #   ./test.sh --nightly     the longest scenarios and searches, with the native package; as root
 #   ./test.sh --faults      the fault campaign: failed checks, bad changes, lost servers, full disks, upgrades from old releases; as root
 #   ./test.sh --scenarios   every demo scenario, with the native binary; as root
@@ -22,6 +23,7 @@ usage() { sed -n 's/^#   //p' test.sh; }
 for mode; do
     case "$mode" in
         default | --quick | --long | --acceptance | --all | --nightly | --faults | --scenarios | --lint) ;;
+        --group=library | --group=simulation | --group=orchestrator | --group=fleets) ;;
         -h | --help) usage; exit ;;
         *) { echo "'$mode' is not an option. Use one of these:"; usage; } >&2; exit 2 ;;
     esac

@@ -8,10 +8,19 @@ on:
 permissions:
   contents: read
 
+env:
+  NEXALOAK_ALLOWED_SKIPS: .ci/allowed-skips
+
+# Together, these jobs do what .ci/run does on one machine.
 jobs:
   run:
+    name: ${{ matrix.option }}
+    strategy:
+      fail-fast: false
+      matrix:
+        option: [lint, group=library, group=simulation, group=orchestrator, group=fleets]
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     # The tests install Debian 12 packages, and boot containers with systemd.
     container:
       image: debian:12
@@ -27,11 +36,13 @@ jobs:
         with:
           dotnet-version: 10.0.401
       - run: .ci/install-engines
-      - run: .ci/size
-      - run: .ci/run
+      - if: matrix.option == 'lint'
+        run: .ci/size
+      - run: ./test.sh --${{ matrix.option }}
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: results
+          name: results of ${{ matrix.option }}
+          if-no-files-found: ignore
           path: |
             artifacts/test-durations.tsv

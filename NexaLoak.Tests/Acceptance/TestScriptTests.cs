@@ -74,6 +74,26 @@ public sealed class TestScriptTests
     }
 
     [Test]
+    public async Task Real_fleets_get_a_core_each_and_a_failed_group_fails_the_run([Values(2, 5)] int cores)
+    {
+        ProgramResult run = await RunInCopyAsync($$"""
+            . .ci/scheduler
+            nproc() { echo {{cores}}; }
+            execute_tests() {
+                echo "$1 has $4 workers"
+                echo '<Counters total="1" passed="1" failed="0" error="0" timeout="0" aborted="0" />' >"$results/$1.trx"
+                [ "$1" != simulation ]
+            }
+            prepare() { :; }
+            run_modes --all --acceptance --nightly --faults
+            """);
+
+        string[] groups = ["fleets", "acceptance", "nightly", "faults"];
+        Assert.That(run.Output, Is.SupersetOf(groups.Select(group => $"{group} has {cores} workers")), run.ErrorText);
+        Assert.That((run.ExitCode, run.Output[^1]), Is.EqualTo((1, "7 passed, 1 failed")));
+    }
+
+    [Test]
     public async Task A_phase_that_hangs_is_named_and_ended_with_its_children()
     {
         // A surviving child would keep the output open, and this call would time out.

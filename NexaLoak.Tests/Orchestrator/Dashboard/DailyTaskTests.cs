@@ -10,6 +10,7 @@ namespace NexaLoak.Tests.Orchestrator.Dashboard;
 /// <summary>An operator's daily work in Chromium, on a real fleet with 5,000 users. One of them, the demo's Anna, is connected.</summary>
 [Platform(Include = "Linux", Reason = "The demo needs the whole of 127.0.0.0/8.")]
 [NonParallelizable]
+[RealFleet]
 [Long]
 public sealed class DailyTaskTests
 {

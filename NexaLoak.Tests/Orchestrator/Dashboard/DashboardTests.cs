@@ -6,6 +6,7 @@ namespace NexaLoak.Tests.Orchestrator.Dashboard;
 /// <summary>The dashboard of a real fleet in a real browser.</summary>
 [Platform(Include = "Linux", Reason = "The demo needs the whole of 127.0.0.0/8.")]
 [NonParallelizable]
+[RealFleet]
 [Long]
 public sealed class DashboardTests
 {

@@ -8,6 +8,7 @@ namespace NexaLoak.Tests.Orchestrator.Demo;
 /// <summary>The whole system, in real processes, as a newcomer starts it.</summary>
 [Platform(Include = "Linux", Reason = "The demo needs the whole of 127.0.0.0/8.")]
 [NonParallelizable]
+[RealFleet]
 [Slow]
 public sealed class DemoTests
 {

@@ -5,6 +5,7 @@ namespace NexaLoak.Tests.Orchestrator.Demo;
 
 /// <summary>Scenarios with networks of their own, which get in nobody's way. Those that promise times are commands: docs/benchmarks.md names them.</summary>
 [Parallelizable]
+[RealFleet]
 public sealed class NetworkDemoTests
 {
     [Test]

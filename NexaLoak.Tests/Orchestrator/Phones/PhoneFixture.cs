@@ -6,6 +6,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Orchestrator.Phones;
 
 /// <summary>Tests that share a default fleet with one user, and start their own phones.</summary>
+[RealFleet]
 internal abstract class PhoneFixture(int servers, IpVersions versions = IpVersions.Ipv4)
 {
     protected static readonly App[] Apps = App.WithProfiles;
