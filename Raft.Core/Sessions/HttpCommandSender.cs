@@ -1,57 +1,103 @@
-using System.Net;
-using Raft.Core.Consensus;
 using Raft.Core.Node;
 
 namespace Raft.Core.Sessions;
 
-/// <summary>Posts commands to the endpoints of <c>MapRaftCommands</c>, and moves to the next node after a failure. Thread-safe.</summary>
-internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints)
+/// <summary>
+/// Posts a command to the node that answered last. If that is silent, it also posts it to the next, and returns the first reply. Earlier
+/// requests stay open, so that a cluster that is only slow still answers. Thread-safe.
+/// </summary>
+internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimeProvider time)
 {
-    private const string MediaType = "application/octet-stream";
+    /// <summary>A large command gets time for its upload at this rate, so that copies do not compete for a slow link.</summary>
+    private const double SlowBytesPerSecond = 100_000;
 
-    /// <summary>The default timeout of an <see cref="HttpClient"/> would spend a call's whole retry time on one frozen node.</summary>
+    private const double MinPatienceSeconds = 1;
+    private const double MaxPatienceSeconds = 3;
+
+    /// <summary>The default timeout of an <see cref="HttpClient"/> would spend a call's whole retry time on one attempt.</summary>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
 
+    private readonly HttpRoute[] _routes = HttpRoute.For(http, endpoints, time);
     private int _current;
+    private double _latencySeconds;
 
-    public async ValueTask<ReadOnlyMemory<byte>> SendAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    /// <param name="command">A session command, which is safe to send twice.</param>
+    /// <param name="retryDelay">The pause after a failed request.</param>
+    /// <param name="tryDuplicate">Called before each further request, which is not sent if it returns false.</param>
+    /// <param name="cancellationToken">Ends all requests.</param>
+    public async ValueTask<ReadOnlyMemory<byte>> SendAsync(
+        ReadOnlyMemory<byte> command,
+        TimeSpan retryDelay,
+        Func<bool> tryDuplicate,
+        CancellationToken cancellationToken
+    )
     {
-        int node = Volatile.Read(ref _current);
-        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        timeout.CancelAfter(AttemptTimeout);
+        using var timeout = new CancellationTokenSource(AttemptTimeout, time);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
+        int route = Volatile.Read(ref _current);
+        Task due = Task.Delay(PatienceFor(command), time, end.Token);
+        List<Task<byte[]>> open = [PostAsync(route, command, end.Token)];
         try
         {
-            using var content = new ReadOnlyMemoryContent(command) { Headers = { ContentType = new(MediaType) } };
-            using HttpResponseMessage response = await http.PostAsync(endpoints[node], content, timeout.Token).ConfigureAwait(false);
-            if (!response.IsSuccessStatusCode)
+            while (true)
             {
-                string body = await response.Content.ReadAsStringAsync(timeout.Token).ConfigureAwait(false);
-                throw ErrorOf(endpoints[node], response.StatusCode, body);
-            }
+                if (await Task.WhenAny([.. open, due]).ConfigureAwait(false) is Task<byte[]> ended)
+                {
+                    open.Remove(ended);
+                    if (ended.IsCompletedSuccessfully || ended.Exception?.InnerException is ProposalDroppedException || open.Count == 0)
+                    {
+                        return await ended.ConfigureAwait(false);
+                    }
 
-            // A fallback route or a login page answers 200 too.
-            return response.Content.Headers.ContentType?.MediaType == MediaType
-                ? await response.Content.ReadAsByteArrayAsync(timeout.Token).ConfigureAwait(false)
-                : throw ErrorOf(endpoints[node], response.StatusCode, "The response is not from MapRaftCommands.");
+                    due = Task.Delay(retryDelay, time, end.Token);
+                    continue;
+                }
+
+                await due.ConfigureAwait(false);
+                due = Task.Delay(PatienceFor(command), time, end.Token);
+                if (tryDuplicate())
+                {
+                    open.Add(PostAsync(route = Leave(route), command, end.Token));
+                }
+            }
         }
         catch (Exception error) when (error is not ProposalDroppedException)
         {
-            Interlocked.CompareExchange(ref _current, (node + 1) % endpoints.Length, node);
+            Leave(route);
             throw;
+        }
+        finally
+        {
+            end.Cancel();
+            open.ForEach(static abandoned => _ = ObserveAsync(abandoned));
         }
     }
 
-    /// <summary>A 503 may come from a proxy that has already passed the command on, so its outcome is unknown too.</summary>
-    private static Exception ErrorOf(Uri endpoint, HttpStatusCode status, string body)
+    private static async Task ObserveAsync(Task abandoned) => await abandoned.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Grows while replies are slow, because duplicates would add to an overload.</summary>
+    private TimeSpan PatienceFor(ReadOnlyMemory<byte> command) =>
+        TimeSpan.FromSeconds(
+            Math.Clamp(2 * Volatile.Read(ref _latencySeconds), MinPatienceSeconds, MaxPatienceSeconds)
+                + (command.Length / SlowBytesPerSecond)
+        );
+
+    private int Leave(int route)
     {
-        string message = $"{endpoint} answered {(int)status}. {body}".TrimEnd();
-        return status switch
-        {
-            HttpStatusCode.RequestEntityTooLarge => new ProposalDroppedException(ProposalStatus.TooLarge, message),
-            HttpStatusCode.Conflict => new ProposalDroppedException(ProposalStatus.UnsupportedVersion, message),
-            HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError =>
-                new OutcomeUnknownException(message),
-            _ => new InvalidOperationException($"{message} Check the URL and the client's credentials."),
-        };
+        int next = (route + 1) % _routes.Length;
+        _routes[route].Suspect();
+        Interlocked.CompareExchange(ref _current, next, route);
+        return next;
+    }
+
+    private async Task<byte[]> PostAsync(int route, ReadOnlyMemory<byte> command, CancellationToken cancellationToken)
+    {
+        long began = time.GetTimestamp();
+        byte[] reply = await _routes[route].PostAsync(command, cancellationToken).ConfigureAwait(false);
+
+        // A moving average, so that one election does not delay the next failover.
+        Volatile.Write(ref _latencySeconds, double.Lerp(Volatile.Read(ref _latencySeconds), time.GetElapsedTime(began).TotalSeconds, 0.2));
+        Volatile.Write(ref _current, route);
+        return reply;
     }
 }

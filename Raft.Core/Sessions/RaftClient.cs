@@ -21,7 +21,7 @@ public sealed class RaftClient : IAsyncDisposable
     public RaftClient(IRaft raft, RaftSessionOptions? options = null, TimeProvider? time = null)
         => _sender = new(() => new SessionSender(raft, options, time));
 
-    private RaftClient(SessionSender sender) => _sender = new(sender);
+    internal RaftClient(SessionSender sender) => _sender = new(sender);
 
     private SessionSender Sender => _sender.Value;
 
@@ -33,15 +33,15 @@ public sealed class RaftClient : IAsyncDisposable
         => new(new SessionSender(send, options, time));
 
     /// <summary>Creates a client outside the cluster that uses HTTP. It retries at the next node after a connection error, a
-    /// server error or 10 s. A status such as 401 or 404 ends the call.</summary>
+    /// server error or a second of silence. A status such as 401 or 404 ends the call.</summary>
     /// <param name="http">Carries the credentials. The caller disposes it.</param>
-    /// <param name="endpoints">The URLs of <c>MapRaftCommands</c> on the nodes; at least one.</param>
+    /// <param name="endpoints">The URLs of <c>MapRaftCommands</c> on the nodes, or one URL for all of them.</param>
     /// <param name="options">How long to retry.</param>
     public static RaftClient Connect(HttpClient http, IEnumerable<Uri> endpoints, RaftSessionOptions? options = null)
     {
         ArgumentNullException.ThrowIfNull(http);
         return endpoints.ToArray() is { Length: > 0 } all
-            ? Connect(new HttpCommandSender(http, all).SendAsync, options)
+            ? new(new SessionSender(http, all, options, time: null))
             : throw new ArgumentException("Give the URL of at least one node.", nameof(endpoints));
     }
 

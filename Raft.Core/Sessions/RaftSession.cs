@@ -83,8 +83,11 @@ public sealed class RaftSession : IAsyncDisposable
     {
         SessionClient? client = null;
         await sender.TrySendAsync(
-            SessionClient.EncodeOpen(sender.Time), reply => (client = new SessionClient(reply, sender.Time)) is not null, cancellationToken)
-            .ConfigureAwait(false);
+            SessionClient.EncodeOpen(sender.Time),
+            reply => (client = new SessionClient(reply, sender.Time)) is not null,
+            sender.Time.GetTimestamp(),
+            onUnknown: null,
+            cancellationToken).ConfigureAwait(false);
         return new RaftSession(client!, sender);
     }
 
@@ -103,14 +106,19 @@ public sealed class RaftSession : IAsyncDisposable
             }
 
             ReadOnlyMemory<byte> answer = default;
+            Action onUnknown = () => request.OutcomeUnknown = true;
             await _sender.RetryAsync(
                 () => _sender.TrySendAsync(
-                    _client.Encode(request), bytes => _client.TryComplete(request, bytes, out answer), cancellationToken),
+                    _client.Encode(request), bytes => _client.TryComplete(request, bytes, out answer), began, onUnknown, cancellationToken),
                 began,
-                () => request.OutcomeUnknown = true,
+                onUnknown,
                 cancellationToken).ConfigureAwait(false);
             Volatile.Write(ref _used, 1);
             return answer;
+        }
+        catch (ProposalDroppedException refusal) when (request.OutcomeUnknown)
+        {
+            throw new OutcomeUnknownException("One node refused the command, but another may have accepted it.", refusal);
         }
         finally
         {

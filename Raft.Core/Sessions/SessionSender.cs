@@ -11,7 +11,7 @@ internal sealed class SessionSender
 {
     /// <summary><c>null</c> in a process without a node.</summary>
     private readonly IRaft? _raft;
-    private readonly CommandSender? _send;
+    private readonly RemoteAttempt? _send;
 
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
     public SessionSender(IRaft raft, RaftSessionOptions? options, TimeProvider? time)
@@ -20,7 +20,14 @@ internal sealed class SessionSender
 
     public SessionSender(CommandSender send, RaftSessionOptions? options, TimeProvider? time)
         : this(options, time)
-        => _send = send ?? throw new ArgumentNullException(nameof(send));
+    {
+        ArgumentNullException.ThrowIfNull(send);
+        _send = (command, _, _, cancellationToken) => send(command, cancellationToken);
+    }
+
+    public SessionSender(HttpClient http, Uri[] endpoints, RaftSessionOptions? options, TimeProvider? time)
+        : this(options, time)
+        => _send = new HttpCommandSender(http, endpoints, Time).SendAsync;
 
     private SessionSender(RaftSessionOptions? options, TimeProvider? time)
     {
@@ -28,6 +35,10 @@ internal sealed class SessionSender
         Options.Validate();
         Time = time ?? TimeProvider.System;
     }
+
+    /// <inheritdoc cref="HttpCommandSender.SendAsync"/>
+    private delegate ValueTask<ReadOnlyMemory<byte>> RemoteAttempt(
+        ReadOnlyMemory<byte> command, TimeSpan retryDelay, Func<bool> tryDuplicate, CancellationToken cancellationToken);
 
     public RaftSessionOptions Options { get; }
 
@@ -40,11 +51,18 @@ internal sealed class SessionSender
     /// <param name="cancellationToken">Ends the attempts.</param>
     public ValueTask SendAsync(
         Func<byte[]> encode, Func<ReadOnlyMemory<byte>, bool> take, Action? onUnknown, CancellationToken cancellationToken)
-        => RetryAsync(() => TrySendAsync(encode(), take, cancellationToken), Time.GetTimestamp(), onUnknown, cancellationToken);
+    {
+        long began = Time.GetTimestamp();
+        return RetryAsync(() => TrySendAsync(encode(), take, began, onUnknown, cancellationToken), began, onUnknown, cancellationToken);
+    }
 
-    /// <summary>Makes one attempt; false when the command must be sent again.</summary>
-    public async ValueTask<bool> TrySendAsync(byte[] command, Func<ReadOnlyMemory<byte>, bool> take, CancellationToken cancellationToken)
-        => take(await AttemptAsync(command, cancellationToken).ConfigureAwait(false));
+    /// <summary>
+    /// Makes one attempt; false when the command must be sent again. An attempt that sends a duplicate calls <paramref name="onUnknown"/>,
+    /// because a refusal of one copy says nothing about the other.
+    /// </summary>
+    public async ValueTask<bool> TrySendAsync(
+        byte[] command, Func<ReadOnlyMemory<byte>, bool> take, long began, Action? onUnknown, CancellationToken cancellationToken)
+        => take(await AttemptAsync(command, began, onUnknown, cancellationToken).ConfigureAwait(false));
 
     /// <summary>True when a call that began at that timestamp may begin no further attempt.</summary>
     public bool IsOver(long began) => Time.GetElapsedTime(began) >= Options.RetryFor;
@@ -89,11 +107,12 @@ internal sealed class SessionSender
         }
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> AttemptAsync(byte[] command, CancellationToken cancellationToken)
+    private async ValueTask<ReadOnlyMemory<byte>> AttemptAsync(
+        byte[] command, long began, Action? onUnknown, CancellationToken cancellationToken)
     {
         if (_raft is null)
         {
-            return await SendRemotelyAsync(command, cancellationToken).ConfigureAwait(false);
+            return await SendRemotelyAsync(command, began, onUnknown, cancellationToken).ConfigureAwait(false);
         }
 
         if (Options.Route is null)
@@ -111,16 +130,28 @@ internal sealed class SessionSender
         }
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> SendRemotelyAsync(byte[] command, CancellationToken cancellationToken)
+    private async ValueTask<ReadOnlyMemory<byte>> SendRemotelyAsync(
+        byte[] command, long began, Action? onUnknown, CancellationToken cancellationToken)
     {
         try
         {
-            return await _send!(command, cancellationToken).ConfigureAwait(false);
+            return await _send!(command, Options.RetryDelay, TryDuplicate, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (error is IOException or SocketException or HttpRequestException or TimeoutException
             || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
             throw new OutcomeUnknownException($"The node did not respond: {error.Message}", error);
+        }
+
+        bool TryDuplicate()
+        {
+            if (IsOver(began))
+            {
+                return false;
+            }
+
+            onUnknown?.Invoke();
+            return true;
         }
     }
 

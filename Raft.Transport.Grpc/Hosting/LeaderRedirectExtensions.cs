@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Raft.Core.Consensus;
@@ -41,9 +42,28 @@ public static class LeaderRedirectExtensions
         _ => null,
     };
 
+    /// <summary>Closes the connection after the response, so that a client with one URL for all nodes can reach another.</summary>
+    internal static void DisconnectIfNotReady(HttpContext context)
+    {
+        if (context.RequestServices.GetService<IRaft>() is not { Status.IsReady: false })
+        {
+            return;
+        }
+
+        if (HttpProtocol.IsHttp11(context.Request.Protocol))
+        {
+            context.Response.Headers.Connection = "close";
+        }
+        else
+        {
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
+        }
+    }
+
     private static async Task AnswerAsync(HttpContext context, Exception error, int status)
     {
         context.Response.Clear();
+        DisconnectIfNotReady(context);
         if (error is NotLeaderException refusal && AddressOf(context.RequestServices, refusal.Leader) is { } leader)
         {
             context.Response.StatusCode = StatusCodes.Status307TemporaryRedirect;

@@ -63,6 +63,7 @@ public static class RaftCommandEndpoints
         }
         catch (Exception error) when (LeaderRedirectExtensions.StatusOf(error) is { } status)
         {
+            LeaderRedirectExtensions.DisconnectIfNotReady(request.HttpContext);
             return Results.Text(error.Message, statusCode: status);
         }
     }
