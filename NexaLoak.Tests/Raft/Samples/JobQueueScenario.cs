@@ -52,6 +52,7 @@ internal sealed class JobQueueScenario : IDisposable
         await Eventually.HoldsAsync(
             async () => await queue.SendAsync(HttpMethod.Get, queue._nodes[0], "/health") == "Healthy", "a node is healthy");
         Assert.That(await queue.SendAsync(HttpMethod.Get, queue._nodes[0], "/metrics"), Does.Contain("raft_log_commit_index"));
+        await queue.WorkFromOutsideAsync(program, leader.ApiAddress);
     }
 
     public void Dispose()
@@ -64,6 +65,18 @@ internal sealed class JobQueueScenario : IDisposable
     private static T? Parse<T>(string json) => JsonSerializer.Deserialize<T>(json, JsonSerializerOptions.Web);
 
     private string FolderOf(int node) => Directory.CreateDirectory(Path.Combine(_data, $"{node}")).FullName;
+
+    /// <summary>The worker's first URL is that of a dead node.</summary>
+    private async Task WorkFromOutsideAsync(string program, Uri dead)
+    {
+        using ProgramRun worker = ProgramRun.StartTree(
+            ["dotnet", program, "work", "outside", $"{dead}", .. _nodes.Select(static node => $"{node.ApiAddress}")],
+            static line => TestContext.Progress.WriteLine($"worker: {line}"));
+        await Eventually.Holds(() => worker.Text.Contains("Jobs in the queue: 3", StringComparison.Ordinal), "the worker reads");
+        Assert.That(await SendAsync(HttpMethod.Get, _nodes[1], "/jobs/watch?after=4"), Does.Contain("\"last\":4"));
+        await PostAsync(_nodes[1], "/jobs?text=watched");
+        await Eventually.Holds(() => worker.Text.Contains("Job 5: watched", StringComparison.Ordinal), "the worker gets the new job");
+    }
 
     private async Task<Job?> PostAsync(SampleProcess node, string path)
     {

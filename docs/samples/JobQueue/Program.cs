@@ -6,6 +6,13 @@ using Raft.Core.Sessions;
 using Raft.Storage.Faster;
 using Raft.Transport.Grpc.Hosting;
 
+if (args is ["work", var name, _, ..])
+{
+    using var http = new HttpClient();
+    await new Worker(http, [.. args[2..].Select(url => new Uri(url))]).RunAsync(name);
+    return;
+}
+
 // The first argument disables the configuration file watcher, which would otherwise process every write to the Raft log.
 var builder = WebApplication.CreateBuilder(["--hostBuilder:reloadConfigOnChange=false", .. args]);
 builder.Services.AddRaft(builder.Configuration.GetSection("Raft"))
@@ -27,6 +34,22 @@ app.MapDelete("/jobs/{id}", async (long id, string worker, CancellationToken ct)
     => await jobs.Commands.ProposeAsync(client, new Finish(id, worker), ct) is { } job
         ? Results.Ok(job) : Results.Conflict("Another worker has the job."));
 app.MapGet("/jobs", async (IRaft raft, CancellationToken ct) => (await jobs.ReadAsync(raft, ct)).Jobs.Values);
+
+// For workers outside the cluster. A watch returns the queue as soon as it has a newer job, or else after a while.
+app.MapRaftCommands("/commands");
+app.MapGet("/jobs/watch", async (long after, IRaft raft, CancellationToken ct) =>
+{
+    using var timeout = CancellationTokenSource.CreateLinkedTokenSource(ct);
+    timeout.CancelAfter(Worker.WatchTime);
+    try
+    {
+        return await jobs.WaitUntilAsync(queue => queue.Last > after, timeout.Token);
+    }
+    catch (OperationCanceledException) when (!ct.IsCancellationRequested)
+    {
+        return await jobs.ReadAsync(raft, ct);
+    }
+});
 
 // Only the leader can change who belongs to the cluster; another node sends the client there.
 app.MapPost("/members/{id}", async (ulong id, string address, IRaft raft, CancellationToken ct)
