@@ -22,7 +22,6 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
         ["alerts"] = _ => true,
         ["mesh"] = key => key != "hash",
         ["countries"] = key => key is not ("serving" or "users" or "next"),
-        ["status"] = key => key is "cluster" or "name" or "raftId" or "servicePort" or "country" or "provider",
     };
 
     [Test]
@@ -35,6 +34,7 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
             await AnswersAsync("n1", command, isStable);
         }
 
+        await SettlesAsync("status", FindStatusLossesAsync);
         await AssertTokensAsync();
         Assert.That(JsonCompatibility.Losses(Stored("api incidents"), await GetAsync("n3", "incidents"), _ => true), Is.Empty);
         await AssertCredentialsAsync(JsonNode.Parse(await File.ReadAllTextAsync(Files.PathOf("given-out.json")))!);
@@ -91,32 +91,28 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
         {
             ProgramResult answer = await Sandbox.RunAsync(CommandAt(node, $"{command} --json"));
             return answer.ExitCode == 0
-                ? JsonCompatibility.Losses(Stored(command), WithWholeHeadline(JsonNode.Parse(answer.Text)), isStable)
+                ? JsonCompatibility.Losses(Stored(command), JsonNode.Parse(answer.Text), isStable)
                 : [$"exit code {answer.ExitCode}", .. answer.Errors];
         });
 
-    // The verdict's headline quotes only two findings, and the unfinished upgrade displaces one that the release showed there.
-    private static JsonNode? WithWholeHeadline(JsonNode? answer)
+    // The verdict quotes only two of the problems, and today's version finds more. ReleasedScriptTests compares the verdict.
+    private async Task<IEnumerable<string>> FindStatusLossesAsync()
     {
-        if (answer is JsonObject status && status["verdict"]?["messages"]?["headline"]?["parts"] is JsonArray parts)
-        {
-            foreach (JsonNode? problem in status["problems"]!.AsArray())
-            {
-                parts.Add(problem!["messages"]!["headline"]!.DeepClone());
-            }
-        }
+        JsonObject now = (await GetAsync("n1", "status")).AsObject();
+        return Stored("status").AsObject().Where(part => part.Key != "verdict").SelectMany(part => now.ContainsKey(part.Key)
+            ? JsonCompatibility.Losses(part.Value, now[part.Key], IsStable, part.Key)
+            : [$"{part.Key} is missing"]);
 
-        return answer;
+        static bool IsStable(string key) => key is "cluster" or "name" or "raftId" or "servicePort" or "country" or "provider";
     }
 
     // Every release lists only the tokens that have not expired, and a stored login link was valid for ten minutes.
     private async Task AssertTokensAsync()
     {
-        JsonArray valid = Stored("tokens list").AsArray();
-        valid.RemoveAll(token => (DateTimeOffset?)token!["expires"] <= DateTimeOffset.UtcNow);
+        JsonNode?[] valid = [.. Stored("tokens list").AsArray().Where(one => !((DateTimeOffset?)one!["expires"] <= DateTimeOffset.UtcNow))];
         JsonArray listed = JsonNode.Parse(await RunAsync("n1", "tokens list --json"))!.AsArray();
-        Assert.That(JsonCompatibility.Losses(valid, listed, _ => true), Is.Empty);
-        Assert.That(listed, Has.Count.EqualTo(valid.Count));
+        Assert.That(listed, Has.Count.EqualTo(valid.Length));
+        Assert.That(valid.Zip(listed).SelectMany(pair => JsonCompatibility.Losses(pair.First, pair.Second, _ => true)), Is.Empty);
     }
 
     private async Task AssertCredentialsAsync(JsonNode given)
