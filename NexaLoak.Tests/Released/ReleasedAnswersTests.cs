@@ -8,6 +8,7 @@ namespace NexaLoak.Tests.Released;
 [Long]
 [TestFixture("a0c6518")]
 [TestFixture("e240c47")]
+[TestFixture("a53b0f0")]
 [TestFixture(ReleasedVersions.Last)]
 internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests(version)
 {
@@ -95,13 +96,18 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
                 : [$"exit code {answer.ExitCode}", .. answer.Errors];
         });
 
-    // The verdict quotes only two of the problems, and today's version finds more. ReleasedScriptTests compares the verdict.
+    // The verdict's messages quote only two of the problems, and today's version finds more. ReleasedScriptTests compares those.
     private async Task<IEnumerable<string>> FindStatusLossesAsync()
     {
-        JsonObject now = (await GetAsync("n1", "status")).AsObject();
-        return Stored("status").AsObject().Where(part => part.Key != "verdict").SelectMany(part => now.ContainsKey(part.Key)
-            ? JsonCompatibility.Losses(part.Value, now[part.Key], IsStable, part.Key)
-            : [$"{part.Key} is missing"]);
+        return Losses(Stored("status").AsObject(), (await GetAsync("n1", "status")).AsObject());
+
+        static IEnumerable<string> Losses(JsonObject stored, JsonObject now) => stored.SelectMany(part => part.Value?.GetPath() switch
+        {
+            _ when !now.ContainsKey(part.Key) => [$"{part.Key} is missing"],
+            "$.verdict" => Losses(part.Value!.AsObject(), now[part.Key]!.AsObject()),
+            "$.verdict.messages" => [],
+            _ => JsonCompatibility.Losses(part.Value, now[part.Key], IsStable, part.Key),
+        });
 
         static bool IsStable(string key) => key is "cluster" or "name" or "raftId" or "servicePort" or "country" or "provider";
     }

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Commands;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Tests.Orchestrator.Api;
 using NexaLoak.Tests.Orchestrator.Commands;
@@ -9,11 +10,46 @@ namespace NexaLoak.Tests.Released;
 [Parallelizable]
 public sealed class ReleasedExamplesTests
 {
+    // These would contact an outside service or wait for a person, and have tests of their own.
+    private static readonly string[] NotRun =
+    [
+        "certificate get",
+        "vpn engine install",
+        "dashboard",
+        "doctor",
+        "status --api",
+        "webhooks set",
+        "--upload",
+        "--target",
+    ];
+
     private static string[] Lines => File.ReadAllLines(ReleasedVersions.PathOf("a53b0f0", "examples.txt"));
 
     [Test]
     public void Each_is_accepted() =>
         Assert.That(Lines.Select(line => InProcessCli.Parse(InProcessCli.ArgumentsOf(line), UsageErrors.Find)).OfType<string>(), Is.Empty);
+
+    [Test]
+    [Long]
+    public async Task Each_that_asks_a_node_gets_an_answer()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        using var folder = new TempDirectory();
+        using IDisposable all = Assert.EnterMultipleScope();
+        foreach (string line in Lines.Where(line => !NotRun.Any(line.Contains)))
+        {
+            string[] words = InProcessCli.ArgumentsOf(line);
+            if (InProcessCli.Parse(words, parsed => parsed.CommandResult.Command.Options.Contains(LocalNode.Config)))
+            {
+                words = Array.ConvertAll(words, word =>
+                    Path.GetExtension(word) is ".json" or ".csv" or ".backup" ? $"{folder.Path}/{word}" : word
+                );
+                ProgramResult result = await ProgramRun.RunAsync([.. words, "--config", fleet.Files.Config]);
+                Assert.That(result.ErrorText, Does.Not.Match("unexpected|does not support|--help'|is required"), line);
+                Assert.That(result.AllText, Is.Not.Empty, line);
+            }
+        }
+    }
 
     [Test]
     [Slow]
