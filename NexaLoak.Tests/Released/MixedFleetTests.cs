@@ -10,6 +10,7 @@ namespace NexaLoak.Tests.Released;
 [Platform("Linux")]
 [Long]
 [TestFixture(ReleasedVersions.Last)]
+[TestFixture("a53b0f0")]
 [TestFixture("e240c47", Category = FaultCampaignAttribute.Category)]
 [TestFixture("a0c6518", Category = FaultCampaignAttribute.Category)]
 internal sealed class MixedFleetTests(string version) : SandboxedFleetTests(version)

@@ -10,8 +10,9 @@ namespace NexaLoak.Tests.Released;
 [Long]
 internal sealed class MixedTraceTests
 {
-    [Test]
-    public Task Commands_are_applied_and_answered_in_both_directions() => RunAsync(ReleasedVersions.Last, answers: true, traces: true);
+    [TestCase(ReleasedVersions.Last)]
+    [TestCase("a53b0f0")]
+    public Task Commands_are_applied_and_answered_in_both_directions(string version) => RunAsync(version, answers: true, traces: true);
 
     [Test]
     [FaultCampaign]

@@ -5,7 +5,7 @@ namespace NexaLoak.Tests.Support;
 /// <summary>The versions that people use, and what is kept of them in this folder.</summary>
 internal static class ReleasedVersions
 {
-    public const string Last = "a53b0f0";
+    public const string Last = "38d953e";
 
     public static string Root => Path.Combine(Repository.Root, "NexaLoak.Tests", "Released");
 
