@@ -148,7 +148,7 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         {
             if (cluster.Nodes.FirstOrDefault(node => node.HasDied) is { } dead)
             {
-                throw new HarnessException($"Node {dead.Id} ended at once: {string.Join(" | ", dead.LastLines)}");
+                throw new HarnessException($"Node {dead.Id} ended at once with code {dead.ExitCode}: {string.Join(" | ", dead.LastLines)}");
             }
 
             if (Stopwatch.GetElapsedTime(began) > StartLimit)
