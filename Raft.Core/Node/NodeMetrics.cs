@@ -73,6 +73,10 @@ internal sealed class NodeMetrics : IDisposable
         Gauge(RaftDiagnostics.AppliedIndex, "{entry}", "Applied index", () => (long)status().AppliedIndex);
         Gauge(RaftDiagnostics.LeaderCommitIndex, "{entry}", "Commit index of the leader", () => (long)status().LeaderCommitIndex);
         Gauge(RaftDiagnostics.SnapshotFailures, "{snapshot}", "Consecutive snapshot failures", () => status().SnapshotFailures);
+        Gauge(RaftDiagnostics.Health, "{state}", "Health: 0 unhealthy, 1 degraded, 2 healthy", () =>
+            (long)RaftHealth.Evaluate(status()).State
+        );
+        ObserveDivergence(() => [status()]);
         Gauge(RaftDiagnostics.MailboxLength, "{input}", "Inputs queued in the node's mailbox", () => mailbox.Length);
         Counter(RaftDiagnostics.MailboxRefusals, "{input}", "Inputs rejected because the mailbox was full", () => mailbox.Refused);
         _meter.CreateObservableGauge(
@@ -80,6 +84,17 @@ internal sealed class NodeMetrics : IDisposable
             () => Lags(status()),
             "{entry}",
             "Entries that a peer has not acknowledged, by peer; on the leader only"
+        );
+    }
+
+    /// <summary>Reports how many of the replicas have diverged, and how many are in a dispute.</summary>
+    public void ObserveDivergence(Func<IEnumerable<RaftStatus>> replicas)
+    {
+        Gauge(RaftDiagnostics.StateDiverged, "{replica}", "Replicas on this node whose state is wrong", () =>
+            replicas().Count(static status => status.IsStateDiverged)
+        );
+        Gauge(RaftDiagnostics.StateDisputed, "{replica}", "Replicas on this node whose checksums have no majority", () =>
+            replicas().Count(static status => status.IsStateDisputed)
         );
     }
 

@@ -92,6 +92,15 @@ public static class RaftDiagnostics
     /// <summary>Histogram in seconds: time to apply one batch of entries. Its count is the number of batches.</summary>
     public const string ApplyDuration = "raft.apply.duration";
 
+    /// <summary>Gauge: the node's <see cref="RaftHealthState"/> as a number, with the default <see cref="RaftHealthLimits"/>.</summary>
+    public const string Health = "raft.health";
+
+    /// <summary>Gauge: this node's replicas with <see cref="RaftStatus.IsStateDiverged"/>; 0 or 1 without groups.</summary>
+    public const string StateDiverged = "raft.state.diverged";
+
+    /// <summary>Gauge: this node's replicas with <see cref="RaftStatus.IsStateDisputed"/>; 0 or 1 without groups.</summary>
+    public const string StateDisputed = "raft.state.disputed";
+
     /// <summary>Counter: commands on which a typed state machine threw, including those that are replayed after a restart.</summary>
     public const string ApplyFailures = "raft.apply.failures";
 

@@ -34,6 +34,7 @@ internal sealed class MetricsTests
         {
             Assert.That(Of(RaftDiagnostics.Term), Is.EqualTo(leader.Status.Term));
             Assert.That(Of(RaftDiagnostics.Role), Is.EqualTo((double)leader.Status.Role));
+            Assert.That(Of(RaftDiagnostics.Health), Is.EqualTo((double)RaftHealthState.Healthy));
             Assert.That(Of(RaftDiagnostics.LastIndex), Is.EqualTo(3));
             Assert.That(Of(RaftDiagnostics.CommitIndex), Is.EqualTo(3));
             Assert.That(Of(RaftDiagnostics.AppliedIndex), Is.EqualTo(3));
@@ -52,6 +53,28 @@ internal sealed class MetricsTests
             Assert.That(Of(RaftDiagnostics.MessagesSent, RaftDiagnostics.MessageTypeTag, "append_request"), Is.Positive);
             Assert.That(Of(RaftDiagnostics.MessagesReceived, RaftDiagnostics.MessageTypeTag, "append_response"), Is.Positive);
         });
+    }
+
+    [TestCase(3, RaftHealthState.Unhealthy, 1, 0)]
+    [TestCase(2, RaftHealthState.Degraded, 0, 1)]
+    public void A_replica_that_differs_reports_it(int size, RaftHealthState health, int diverged, int disputed)
+    {
+        string name = nameof(A_replica_that_differs_reports_it);
+        var seen = new ConcurrentQueue<(string Name, double Value, Dictionary<string, object?> Tags)>();
+        using MeterListener listener = Listen(name, seen);
+        using var cluster = new Durable.DurableCluster(size);
+        var faulty = new Versions.Notes();
+        cluster.Hosts.ForEach(host => host.Substitute = _ => host.Id.Value == 1 ? faulty : new Versions.Notes());
+        cluster.Hosts[0].Configure(options => options with { ClusterId = name });
+        cluster.Start().Pass(seconds: 3);
+        faulty.Corrupt();
+        cluster.Pass(seconds: 15);
+        listener.RecordObservableInstruments();
+
+        string[] gauges = [RaftDiagnostics.Health, RaftDiagnostics.StateDiverged, RaftDiagnostics.StateDisputed];
+        Assert.That(
+            gauges.Select(gauge => seen.Single(measurement => measurement.Name == gauge).Value),
+            Is.EqualTo(new[] { (int)health, diverged, disputed }));
     }
 
     [Test]

@@ -24,6 +24,7 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
         Gauge("raft.groups.leading", "Groups that this node leads", () => supervisor.Replicas.Count(Leads));
         Gauge("raft.groups.degraded", "Groups that are degraded on this node", () => Count(RaftHealthState.Degraded));
         Gauge("raft.groups.unhealthy", "Groups that are unhealthy on this node", () => Count(RaftHealthState.Unhealthy));
+        shared.Metrics.ObserveDivergence(() => supervisor.Replicas.Select(static each => each.Group?.Raft.Status).OfType<RaftStatus>());
     }
 
     public RaftHealth Evaluate(RaftHealthLimits? limits)
@@ -90,7 +91,8 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
     private static string Advice(GroupId id, RaftStatus status, ClusterConfiguration cluster)
     {
         NodeId[] removed = [.. status.Configuration.Members.Where(node => status.Configuration.IsVoter(node) && !cluster.Contains(node))];
-        return status.IsStateDiverged || status.DivergedMembers.Count > 0 ? $" Delete only the data of group {id}."
+        return status.IsStateDiverged || status.DivergedMembers.Count > 0
+                ? $" Delete only the data of group {id}."
             : status.Leader.IsNone && removed.Length > 0
                 ? $" The group still counts voters that the cluster has removed: {string.Join(", ", removed)}. "
                     + "If they are lost, run GroupRecovery."
