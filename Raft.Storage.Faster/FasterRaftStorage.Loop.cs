@@ -14,10 +14,12 @@ public sealed partial class FasterRaftStorage
             if (!_failed && _syncFailures.First is null)
             {
                 _committer.Mark();
+                _stateRecord.Sync();
             }
         }
         finally
         {
+            _stateRecord.Dispose();
             _committer.Dispose();
             _files.Dispose();
             _spares.Dispose();

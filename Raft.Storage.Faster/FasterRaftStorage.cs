@@ -45,6 +45,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
     private readonly Committer _committer;
     private readonly EntryIndex _index;
     private readonly SnapshotFiles _snapshots;
+    private readonly StateRecordFile _stateRecord;
     private readonly FileRemover _remover;
     private readonly SpareFiles _spares;
     private readonly SyncFailures _syncFailures;
@@ -88,6 +89,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         _logger = logger;
         _salt = marker.Current.Salt;
         _snapshots = new SnapshotFiles(disk, remover, syncFailures, marker.Current, read.Snapshot);
+        _stateRecord = new StateRecordFile(disk, _salt);
         Checkpoint last = marker.Current.Checkpoint;
         _newestSnapshot = last.Snapshot.Id;
         Recovered = new RecoveredState(last.HardState, last.Base, last.LastIndex, _index.TermRuns)
@@ -95,6 +97,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
             Snapshot = read.Snapshot,
             Configurations = read.Log.ReadConfigurations(),
             Identity = identity,
+            StateRecord = _stateRecord.Read(logger),
         };
     }
 
@@ -241,6 +244,9 @@ public sealed partial class FasterRaftStorage : IRaftStorage
             throw new ArgumentOutOfRangeException($"Entry {from} was compacted while it was read.", e);
         }
     }
+
+    /// <inheritdoc/>
+    public void WriteStateRecord(ReadOnlySpan<byte> record) => _stateRecord.Write(record);
 
     /// <inheritdoc/>
     public ISnapshotWriter CreateSnapshot() => _snapshots.Create();

@@ -29,6 +29,9 @@ internal static partial class Log
     [LoggerMessage(6, LogLevel.Warning, "Could not deallocate the first {Bytes} bytes of {File}; they are freed with it.")]
     public static partial void NotDiscarded(this ILogger logger, Exception error, long bytes, string file);
 
+    [LoggerMessage(7, LogLevel.Warning, "{File} is damaged, as a power failure may leave it. Only its peers can check this node's state.")]
+    public static partial void StateRecordTorn(this ILogger logger, string file);
+
     [LoggerMessage(
         20,
         LogLevel.Warning,

@@ -1,5 +1,6 @@
 using Raft.Core.Log;
 using Raft.Core.Membership;
+using Raft.Core.Node.Restarts;
 using Raft.Core.Node.Scheduling;
 using Raft.Core.Node.Snapshots;
 using Raft.Core.StateMachine;
@@ -48,6 +49,13 @@ internal abstract class ApplyLoop
 
     /// <summary>Receives the active version. Set it before the loop runs.</summary>
     public IVersionedStateMachine? Versioned { private get; set; }
+
+    /// <summary>Checks and records the state; <c>null</c> on a witness, which has none. Set it before the loop runs.</summary>
+    public StateGuard? Guard
+    {
+        protected get => IsWitness ? null : field;
+        set;
+    }
 
     /// <summary>Highest index applied.</summary>
     public ulong Applied => Volatile.Read(ref _applied);
@@ -110,6 +118,13 @@ internal abstract class ApplyLoop
 
     public abstract Task RunAsync(CancellationToken cancellationToken);
 
+    /// <summary>Records the final state. Call it after the loop has ended without a failure.</summary>
+    public Task CloseAsync(CancellationToken timeout) => Guard?.CloseAsync(State.Id, isExact: !IsBusy, timeout) ?? Task.CompletedTask;
+
+    /// <summary>Compares the state with the stored record, if that has a checksum for the applied index.</summary>
+    protected Task CompareReplayAsync(CancellationToken cancellationToken)
+        => Guard?.Replay is { } replay && replay.IsDue(_applied) ? replay.CompareAsync(_applied, cancellationToken) : Task.CompletedTask;
+
     /// <summary>Reads entries from the storage. Returns false when a leader's snapshot has replaced them.</summary>
     protected bool TryRead(ulong from, ulong upTo, List<Entry> into)
     {
@@ -132,9 +147,17 @@ internal abstract class ApplyLoop
         State = State.After(entry);
         UseVersionOf(State.Configuration);
         _planner.OnApplied(entry);
+        Guard?.OnApplied(entry, reply);
         Volatile.Write(ref _applied, entry.Index);
         EndStep();
-        _proposals.OnApplied(entry.Id, reply);
+        if (Guard is { } guard)
+        {
+            guard.FlushIfFull(entry.Id);
+        }
+        else
+        {
+            _proposals.OnApplied(entry.Id, reply);
+        }
     }
 
     /// <summary>Records that the state machine has restored a snapshot.</summary>
@@ -174,12 +197,13 @@ internal abstract class ApplyLoop
     {
         bool isWanted = _isSnapshotWanted;
         bool isDue = isWanted || _planner.IsDue(_applied - _snapshotAt, State.Configuration);
-        return isDue && (_applied != _snapshotAt || (isWanted && _isSnapshotLost));
+        return isDue && (_applied != _snapshotAt || (isWanted && _isSnapshotLost)) && Guard?.AllowsSnapshot(isWanted) != false;
     }
 
     /// <summary>A snapshot of the current state is about to be taken. The policy counts from here, even if it fails.</summary>
     protected void OnSnapshotBegins()
     {
+        Guard?.Recorder.EndRange();
         _isSnapshotLost = false;
         _snapshotAt = _applied;
         _planner.CountFrom(_snapshotAt);

@@ -138,7 +138,12 @@ internal sealed class AsyncApplyLoop(
 
             _gathered.Add(entry);
             _gatheredBytes += entry.Size;
-            if (_gathered.Count >= MaxBatchEntries || _gatheredBytes >= MaxBatchBytes || ChangesVersion(entry))
+            if (
+                _gathered.Count >= MaxBatchEntries
+                || _gatheredBytes >= MaxBatchBytes
+                || ChangesVersion(entry)
+                || Guard?.Replay.IsDue(entry.Index) == true
+            )
             {
                 await EndBatchAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -150,6 +155,7 @@ internal sealed class AsyncApplyLoop(
         await ApplyGatheredAsync(cancellationToken).ConfigureAwait(false);
         onProgress();
         cancellationToken.ThrowIfCancellationRequested();
+        Guard?.EndBatch(State.Id, cancellationToken);
 
         // While entries are skipped, the state is newer than the index that a snapshot would carry.
         if (Applied >= _resumeAfter.Index && !saver.IsBusy && !IsLogReplaced)
@@ -176,6 +182,7 @@ internal sealed class AsyncApplyLoop(
         _gathered.Clear();
         _gatheredBytes = 0;
         metrics.OnBatchApplied(startedAt);
+        await CompareReplayAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask RestoreAsync(SnapshotMetadata snapshot, CancellationToken cancellationToken)
@@ -191,6 +198,7 @@ internal sealed class AsyncApplyLoop(
             {
                 UseVersionOf(snapshot.Configuration);
                 await stateMachine.RestoreAsync(snapshot, cancellationToken).ConfigureAwait(false);
+                Guard?.OnRestored(snapshot);
             }
         }
         catch (FileNotFoundException) when (IsObsolete(snapshot))
@@ -201,6 +209,7 @@ internal sealed class AsyncApplyLoop(
         _resumeAfter = default;
         _isCopyRedundant = stateMachine.IsDurable && snapshot.Size > 0;
         OnRestored(snapshot);
+        await CompareReplayAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask SaveSnapshotIfDueAsync(CancellationToken cancellationToken)

@@ -23,5 +23,6 @@ public sealed class NotLeaderException : Exception
     /// </summary>
     internal static NotLeaderException Diverged(RaftStatus status, string replica) => new(
         status.Leader == status.Id ? NodeId.None : status.Leader,
-        $"{replica} has diverged: its state on node {status.Id} differs from the majority's. Ask another node.");
+        status.StateRefusal
+            ?? $"{replica} has diverged: its state on node {status.Id} differs from the majority's. Ask another node.");
 }

@@ -30,6 +30,7 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { IsRemoved: true } => new(RaftHealthState.Unhealthy, $"The cluster has removed this node; its members are {status.Configuration}."),
             { IsStopped: true } => new(RaftHealthState.Unhealthy, "The node has stopped."),
             { IsStopping: true } => new(RaftHealthState.Unhealthy, "The node is stopping."),
+            { StateRefusal: { } refusal } => new(RaftHealthState.Unhealthy, refusal),
             { IsStateDiverged: true } => new(
                 RaftHealthState.Unhealthy,
                 $"This replica's state differs from the majority's, so it serves no reads and does not lead. {RebuildRemedy}"),
@@ -56,7 +57,9 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                 "The replicas' states differ, and no checksum has a majority. Find the cause, transfer leadership to the replica that you "
                     + "trust, and rebuild the others one at a time."),
             { DivergedMembers: [var member, ..] } => new(
-                RaftHealthState.Degraded, $"The state of node {member} differs from the majority's. {RebuildRemedy}"),
+                RaftHealthState.Degraded,
+                $"The state of node {member} differs from the majority's. If it was just updated, roll it back. Otherwise, rebuild it. "
+                    + RebuildRemedy),
             { IsStorageStalled: true } => new(RaftHealthState.Degraded, "The storage is not responding."),
             { IsStateMachineStalled: true } => new(
                 RaftHealthState.Degraded, $"The state machine is stalled; it has applied everything up to index {status.AppliedIndex}."),

@@ -80,7 +80,7 @@ public sealed partial class RaftNode
 
     /// <summary>Ignores an announcement that is older than the call, because the member may have been replaced since.</summary>
     private ulong? VersionOf(NodeId member, MembershipCall call) =>
-        member == Id ? (ulong)_versions.Supported
+        member == Id && !AwaitsComparison ? (ulong)_versions.Supported
         : _announced.TryGetValue(member, out (ulong Version, long Tick) last) && last.Tick > call.FirstTick ? last.Version
         : null;
 

@@ -24,14 +24,21 @@ public sealed partial class RaftNode
             return null;
         }
 
-        _core.SetDiverged(Id, _identity?.Own.IsDiverged ?? false);
+        bool isDiverged = _identity?.Own.IsDiverged ?? false;
+        _core.SetDiverged(Id, isDiverged);
         _core.IsStateCopied = _identity?.Own.IsCopied ?? false;
         _core.HoldsSnapshots = true;
-        var replica = new ChecksumReplica(_core, machine, _apply, Scheduler, _mailbox.PostNotice, Send, _logger)
+        var probe = new StateProbe(machine, _versions.Machine?.ChecksumVersion ?? 1, Scheduler, _logger);
+        _apply.Guard = _guard = stateMachine is IDurableStateMachine ? null : CreateGuard(probe, isDiverged);
+        var replica = new ChecksumReplica(_core, probe, _apply, _guard, _mailbox.PostNotice, Send, _logger)
         {
-            Format = ((ulong)_versions.Supported - 1) | (machine is IImmutableState ? JsonChecksum.Format : 0),
+            IsDiverged = isDiverged,
+            Process = _guard is null ? 0 : Scheduler.NextRandom() | 1,
         };
-        _restartCheck = _storage.Recovered.IsEmpty ? null : new RestartCheck(_core, replica, Send, _options.Raft.ElectionTicks, _logger);
+        _restartCheck = new RestartCheck(_core, replica, _guard, RequestComparison, _options.Raft.ElectionTicks, _logger)
+        {
+            IsNew = _storage.Recovered.IsEmpty,
+        };
         long intervalTicks = Math.Max(_options.ChecksumInterval.Ticks / _tick.Ticks, _options.Raft.ElectionTicks);
         return (replica, new ChecksumLeader(_core, replica, Send, intervalTicks, _options.Raft.ElectionTicks));
     }
@@ -44,13 +51,34 @@ public sealed partial class RaftNode
         }
 
         leader.Tick();
+        TickGuard();
         if (_apply.Applied >= Tail && !_core.Leader.IsNone)
         {
-            _restartCheck?.Tick();
+            _restartCheck?.Tick(_apply.Applied);
         }
 
         NodeId[] diverged = _core.FindDivergedPeers();
         _divergedMembers = diverged.AsSpan().SequenceEqual(_divergedMembers) ? _divergedMembers : diverged;
+    }
+
+    private void RequestComparison()
+    {
+        if (_core.Role == Role.Leader)
+        {
+            _checksums?.Leader.Request();
+        }
+        else
+        {
+            Send(
+                new Message
+                {
+                    Type = MessageType.ChecksumResponse,
+                    From = Id,
+                    To = _core.Leader,
+                    Term = _core.Term,
+                }
+            );
+        }
     }
 
     private void TakeChecksum(in Message message)
@@ -71,7 +99,13 @@ public sealed partial class RaftNode
     /// </summary>
     private void FollowDivergence()
     {
-        _identity?.Own.SetState(_core.IsStateDiverged, isCopied: _checksums is not null && _core.IsStateCopied);
+        if (AwaitsComparison && Tail is { } tail && _apply.Applied >= tail && _followed == (_core.Term, _core.Leader))
+        {
+            _restartCheck!.Follow(tail);
+        }
+
+        FollowGuard();
+        _identity?.Own.SetState(_checksums?.Replica.IsDiverged == true, isCopied: _checksums is not null && _core.IsStateCopied);
         if (_view.IsStateDiverged != _core.IsStateDiverged || _view.AwaitsComparison != AwaitsComparison)
         {
             PublishView();

@@ -118,9 +118,12 @@ public sealed partial class RaftNode
         NoteReadiness();
         _exports?.Update(_ticksSeen);
         HandToApply();
+
+        // Read first, because a restore may call the state into doubt.
+        ulong applied = _apply.Applied;
         if (!AwaitsComparison)
         {
-            _reads.OnApplied(_apply.Applied);
+            _reads.OnApplied(applied);
         }
 
         _forwarded.OnApplied(_apply.Applied);
@@ -385,7 +388,7 @@ public sealed partial class RaftNode
 
         if (message.AnnouncesVersion)
         {
-            message = message with { SupportedVersion = (ulong)_versions.Supported };
+            message = message with { SupportedVersion = (ulong)AnnouncedVersion };
         }
 
         message = _identity is null ? message : message with { Identity = _identity.IdentityFor(message.To, _mailbox.Persisted) };

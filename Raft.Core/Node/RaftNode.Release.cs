@@ -30,6 +30,7 @@ public sealed partial class RaftNode
     private async Task ReleaseAsync(Task applying)
     {
         await applying.ConfigureAwait(false);
+        await RecordFinalStateAsync().ConfigureAwait(false);
         await _snapshotSaver.WhenIdleAsync().ConfigureAwait(false);
         _released.SetResult();
     }

@@ -40,7 +40,8 @@ public sealed partial class RaftNode
                 AppliedIndex = applied,
                 IsReady = applied >= tail && !isStopped && _failure is null && !_isStopAnnounced
                     && view is { IsStateMachineStalled: false, IsStorageStalled: false, IsReplicationStalled: false }
-                    && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false, AwaitsComparison: false },
+                    && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false, AwaitsComparison: false }
+                    && _guard?.Doubt is null,
                 AwaitedFounders = _identity?.Poll.Awaited ?? [],
                 LeaderWorkFailure = _workMonitor.Summarize(leads: view.Role == Role.Leader),
                 Failure = _failure,
@@ -113,6 +114,7 @@ public sealed partial class RaftNode
             && view.IsReplicationStalled == IsReplicationStalled && view.IsApplyDelayed == IsApplyDelayed
             && view.IsStateDiverged == _core.IsStateDiverged && view.IsStateDisputed == IsStateDisputed
             && ReferenceEquals(view.DivergedMembers, _divergedMembers) && view.AwaitsComparison == AwaitsComparison
+            && ReferenceEquals(view.StateRefusal, _stateRefusal)
             && view.IsOverloaded == IsOverloaded && view.HasDiverged != _core.DivergentLeader.IsNone
             && ReferenceEquals(view.RejoiningMembers, _rejoiningMembers) && ReferenceEquals(view.IdentityConflict, IdentityConflict)
             && view.SnapshotFailures == _snapshotFailures && ReferenceEquals(view.SnapshotFailure, _snapshotFailure);
@@ -139,6 +141,7 @@ public sealed partial class RaftNode
             IsStateDiverged = _core.IsStateDiverged,
             IsStateDisputed = IsStateDisputed,
             AwaitsComparison = AwaitsComparison,
+            StateRefusal = _stateRefusal,
             DivergedMembers = _divergedMembers,
             HasDiverged = !_core.DivergentLeader.IsNone,
             LastIndex = _core.LastLogId.Index,

@@ -124,7 +124,8 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _tick = options.Ticker?.Interval ?? options.TickInterval;
         _electionTimeout = _tick * options.Raft.ElectionTicks;
         ulong seed = options.Seed ?? scheduler.NextRandom();
-        _core = new RaftCore(options.Id, ClusterConfiguration.Empty, CreateCoreOptions(), storage.Recovered, storage, seed)
+        RecoveredState recovered = WithRecordedCommit(storage.Recovered);
+        _core = new RaftCore(options.Id, ClusterConfiguration.Empty, CreateCoreOptions(), recovered, storage, seed)
         {
             Budget = (transport as Groups.IGroupTransport)?.CreateBudget(_electionTimeout, _mailbox.Wake),
         };

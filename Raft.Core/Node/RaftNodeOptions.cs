@@ -51,6 +51,12 @@ public sealed record RaftNodeOptions
     /// </summary>
     public TimeSpan ChecksumInterval { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>
+    /// A node that starts before this time serves even if it has not reproduced its earlier state, unless a majority has another one.
+    /// That changes acknowledged results, so use it only if all nodes refuse. It expires, so that it cannot be left on by mistake.
+    /// </summary>
+    public DateTimeOffset? AcceptChangedStateUntil { get; init; }
+
     /// <summary>A name for the cluster in metrics and traces; <c>null</c> for none.</summary>
     public string? ClusterId { get; init; }
 

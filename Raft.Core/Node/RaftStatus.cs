@@ -76,7 +76,8 @@ public sealed record RaftStatus
 
     /// <summary>
     /// This replica's <see cref="StateMachine.IStateChecksum"/> differs from the majority's. It is not ready, serves no reads and does not
-    /// lead, also after a restart, until a later comparison agrees.
+    /// lead, also after a restart, until a later comparison agrees. Also true if it has not reproduced the acknowledged state after its
+    /// start; <see cref="RaftHealth"/> then says what differs.
     /// </summary>
     public bool IsStateDiverged { get; init; }
 
@@ -96,6 +97,9 @@ public sealed record RaftStatus
 
     /// <summary>Where leader work reports its failures. The status carries it through any wrapper of <see cref="IRaft"/>.</summary>
     internal Leading.LeaderWorkMonitor? WorkMonitor { get; init; }
+
+    /// <summary>What the replica has not reproduced since its start, and the remedy.</summary>
+    internal string? StateRefusal { get; init; }
 
     /// <summary>The replica has restarted, and its checksum has not been compared with the others' yet.</summary>
     internal bool AwaitsComparison { get; init; }

@@ -5,14 +5,21 @@ using Raft.Core.StateMachine.Shapes;
 namespace Raft.Core.Node;
 
 /// <summary>Logs and counts the problems of a node's typed state machine.</summary>
-internal sealed partial class StateMachineObserver(NodeMetrics metrics, Func<Exception?> findWaitError, TimeProvider time, ILogger logger)
-    : IStateMachineObserver
+internal sealed partial class StateMachineObserver(
+    NodeMetrics metrics,
+    Func<bool> isStateTrusted,
+    Func<Exception?> findWaitError,
+    TimeProvider time,
+    ILogger logger
+) : IStateMachineObserver
 {
     /// <summary>For each type of exception, so that a flood of bad commands neither slows the node nor hides another failure.</summary>
     private const int MaxLogsPerSecond = 10;
 
     private readonly Dictionary<Type, int> _recent = [];
     private long _recentSince;
+
+    public bool IsStateTrusted => isStateTrusted();
 
     public void AttachTo(IObservedStateMachine machine)
     {

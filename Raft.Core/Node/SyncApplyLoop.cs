@@ -28,7 +28,7 @@ internal sealed class SyncApplyLoop(
         if (Recovered.Snapshot is { } recovered)
         {
             IsBusy = true;
-            Restore(recovered);
+            Restore(recovered, cancellationToken);
             IsBusy = false;
             onProgress();
         }
@@ -42,7 +42,7 @@ internal sealed class SyncApplyLoop(
         long startedAt = metrics.ApplyStart();
         if (batch.Snapshot is { } snapshot)
         {
-            Restore(snapshot);
+            Restore(snapshot, cancellationToken);
         }
         else if (batch.Entries.IsEmpty)
         {
@@ -53,6 +53,7 @@ internal sealed class SyncApplyLoop(
             Apply(batch.Entries.Span, cancellationToken);
         }
 
+        Guard?.EndBatch(State.Id, cancellationToken);
         metrics.OnBatchApplied(startedAt);
         onProgress();
         if (batch.Inspect is { } inspect)
@@ -80,10 +81,11 @@ internal sealed class SyncApplyLoop(
             cancellationToken.ThrowIfCancellationRequested();
             RaftInvariantException.Require(entry.Index == Applied + 1, "entries are applied one after the other");
             OnApplied(entry, entry.Type == EntryType.Command ? stateMachine.Apply(entry) : default);
+            CompareReplayAsync(cancellationToken).GetAwaiter().GetResult();
         }
     }
 
-    private void Restore(SnapshotMetadata snapshot)
+    private void Restore(SnapshotMetadata snapshot, CancellationToken cancellationToken)
     {
         if (IsObsolete(snapshot))
         {
@@ -96,6 +98,7 @@ internal sealed class SyncApplyLoop(
             {
                 UseVersionOf(snapshot.Configuration);
                 stateMachine.Restore(snapshot);
+                Guard?.OnRestored(snapshot);
             }
         }
         catch (FileNotFoundException) when (IsObsolete(snapshot))
@@ -104,6 +107,7 @@ internal sealed class SyncApplyLoop(
         }
 
         OnRestored(snapshot);
+        CompareReplayAsync(cancellationToken).GetAwaiter().GetResult();
     }
 
     private void SaveSnapshotIfDue(CancellationToken cancellationToken)

@@ -1,3 +1,5 @@
+using Raft.Core.StateMachine.Members;
+
 namespace Raft.Core.StateMachine;
 
 /// <summary>
@@ -5,6 +7,5 @@ namespace Raft.Core.StateMachine;
 /// </summary>
 internal interface IImmutableState : IStateChecksum
 {
-    /// <summary>Captures the current state. The result computes its checksum, on any thread.</summary>
-    Func<CancellationToken, ulong> CaptureChecksum();
+    TypedChecksums CreateChecksums();
 }

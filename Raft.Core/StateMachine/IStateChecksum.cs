@@ -2,7 +2,7 @@ namespace Raft.Core.StateMachine;
 
 /// <summary>
 /// Lets replicas compare their states at the same log index. Any kind of state machine may implement it. A replica that differs from the
-/// majority stops serving reads and does not lead (<see cref="Node.RaftStatus.IsStateDiverged"/>).
+/// majority, or from its own state before a restart, serves no reads and does not lead (<see cref="Node.RaftStatus.IsStateDiverged"/>).
 /// </summary>
 public interface IStateChecksum
 {

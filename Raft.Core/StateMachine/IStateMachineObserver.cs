@@ -3,6 +3,9 @@ namespace Raft.Core.StateMachine;
 /// <summary>The node or simulation that runs an <see cref="IObservedStateMachine"/>.</summary>
 internal interface IStateMachineObserver
 {
+    /// <summary>False while the state may not be the acknowledged one. Thread-safe.</summary>
+    bool IsStateTrusted => true;
+
     /// <summary>Called after each command by the thread that applies it, with the exception that failed it, if any.</summary>
     void OnApplied(ulong index, Exception? failure);
 

@@ -12,9 +12,15 @@ public interface IVersionedStateMachine
 {
     /// <summary>
     /// The highest version that this code supports: a constant from 1 to 65,535. Raise it with every change to the commands, the state or
-    /// the checksum. Checksums are compared only between replicas with the same value.
+    /// the checksum.
     /// </summary>
     int Version { get; }
+
+    /// <summary>
+    /// The lowest version with the same <see cref="IStateChecksum"/> algorithm; <see cref="Version"/> by default. Checksums prove a
+    /// difference only if this value is the same, so return an earlier version if you can. A typed state machine does not need it.
+    /// </summary>
+    int ChecksumVersion => Version;
 
     /// <summary>
     /// The lowest version that applies the whole command correctly, or <see cref="int.MaxValue"/> if this code does not understand it.

@@ -1,5 +1,6 @@
 using System.Buffers;
 using Raft.Core.Consensus;
+using Raft.Core.StateMachine.Members;
 
 namespace Raft.Core.StateMachine;
 
@@ -24,6 +25,9 @@ internal sealed class JsonChecksum(CancellationToken cancellationToken) : IBuffe
     /// <summary>The hash of the current item; after the last byte, that of the document.</summary>
     public ulong Value { get; private set; } = FnvOffset;
 
+    /// <summary>Gets the same bytes, so that the state is serialized once.</summary>
+    public MemberHasher? Members { get; init; }
+
     public Memory<byte> GetMemory(int sizeHint = 0) => _buffer = sizeHint > _buffer.Length ? new byte[sizeHint] : _buffer;
 
     public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
@@ -31,6 +35,7 @@ internal sealed class JsonChecksum(CancellationToken cancellationToken) : IBuffe
     public void Advance(int count)
     {
         cancellationToken.ThrowIfCancellationRequested();
+        Members?.Append(_buffer.AsSpan(0, count));
         foreach (byte next in _buffer.AsSpan(0, count))
         {
             Add((char)next);

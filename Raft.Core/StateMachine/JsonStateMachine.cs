@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using Raft.Core.Log;
 using Raft.Core.Node;
+using Raft.Core.StateMachine.Members;
 using Raft.Core.StateMachine.Shapes;
 
 namespace Raft.Core.StateMachine;
@@ -97,7 +98,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
         {
             var signal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             Task changed = (Interlocked.CompareExchange(ref _changed, signal, null) ?? signal).Task;
-            if (_state is var state && condition(state))
+            if (_state is var state && _observer?.IsStateTrusted != false && condition(state))
             {
                 return state;
             }
@@ -154,12 +155,8 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     public void UseVersion(int version) => ActiveVersion = version;
 
     /// <inheritdoc/>
-    Func<CancellationToken, ulong> IImmutableState.CaptureChecksum()
-    {
-        TState state = _state;
-        ulong? beforeNextCommand = _shape.IsMutable ? ChecksumOf(state, CancellationToken.None) : null;
-        return cancellationToken => beforeNextCommand ?? ChecksumOf(state, cancellationToken);
-    }
+    TypedChecksums IImmutableState.CreateChecksums() =>
+        new(() => _state, _stateType, _stateType.Options.GetTypeInfo(typeof(TReply))) { IsMutable = _shape.IsMutable };
 
     /// <inheritdoc/>
     IReadOnlyList<ShapeProblem> IObservedStateMachine.Attach(IStateMachineObserver observer)

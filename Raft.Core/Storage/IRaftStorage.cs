@@ -41,6 +41,14 @@ public interface IRaftStorage : IRaftLogReader, IAsyncDisposable
     /// <exception cref="InvalidOperationException">The storage was not started.</exception>
     void Enqueue(in StorageWrite write);
 
+    /// <summary>
+    /// Replaces the record by which the node checks its state after a restart (<see cref="RecoveredState.StateRecord"/>). It is called
+    /// after each batch of commands, concurrently with everything else, so it must not wait for the disk. The record must survive the end
+    /// of the process; a power failure may leave an older one or none. By default none is kept, so a restarted node is compared only with
+    /// its peers. A storage that wraps another one passes it on.
+    /// </summary>
+    void WriteStateRecord(ReadOnlySpan<byte> record) { }
+
     /// <summary>Begins a snapshot. Safe to call, and to write, beside everything else.</summary>
     ISnapshotWriter CreateSnapshot();
 

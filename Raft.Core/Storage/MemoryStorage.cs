@@ -21,6 +21,7 @@ public sealed class MemoryStorage(bool completeAtOnce = true) : IRaftStorage
     private readonly MemoryLog _durableLog = new();
     private readonly MemorySnapshots _snapshots = new();
     private readonly Queue<StorageWrite> _pending = [];
+    private readonly List<byte> _stateRecord = [];
     private HardState _durableHardState;
     private ReadOnlyMemory<byte> _durableIdentity;
     private SnapshotMetadata? _snapshot;
@@ -41,6 +42,7 @@ public sealed class MemoryStorage(bool completeAtOnce = true) : IRaftStorage
                     Snapshot = _durableSnapshot,
                     Configurations = _durableLog.Configurations(),
                     Identity = _durableIdentity,
+                    StateRecord = _stateRecord.Count == 0 ? null : _stateRecord.ToArray(),
                 };
             }
         }
@@ -100,6 +102,16 @@ public sealed class MemoryStorage(bool completeAtOnce = true) : IRaftStorage
         if (completeAtOnce)
         {
             CompleteWrites();
+        }
+    }
+
+    /// <inheritdoc/>
+    public void WriteStateRecord(ReadOnlySpan<byte> record)
+    {
+        lock (_lock)
+        {
+            _stateRecord.Clear();
+            _stateRecord.AddRange(record);
         }
     }
 

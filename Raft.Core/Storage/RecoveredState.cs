@@ -18,6 +18,9 @@ public sealed record RecoveredState(HardState HardState, LogId Base, ulong LastI
     /// <summary>The newest durable <see cref="StorageWrite.Identity"/>; empty if there is none.</summary>
     public ReadOnlyMemory<byte> Identity { get; init; }
 
+    /// <summary>What <see cref="IRaftStorage.WriteStateRecord"/> last stored; empty if there is none.</summary>
+    public ReadOnlyMemory<byte> StateRecord { get; init; }
+
     /// <summary>The state of a storage that never held anything.</summary>
     public static RecoveredState Empty { get; } = new(default, default, 0, []);
 

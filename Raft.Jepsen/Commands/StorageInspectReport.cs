@@ -79,6 +79,7 @@ internal sealed class StorageInspectReport(FasterStorageInspection inspection, S
             StorageFileRole.Lock => "lock, which nobody holds: what a node leaves that has ended, however it did",
             StorageFileRole.Prepared => "log, prepared for what is to come",
             StorageFileRole.Leftover => "left over, deleted at the next start",
+            StorageFileRole.StateRecord => "checksums that the node must reproduce at its start",
             StorageFileRole.Unknown => "not the storage's",
             _ => NameOf(file.Role),
         };

@@ -159,6 +159,7 @@ public sealed class FasterStorageInspection : IDisposable
         MarkerFile.Name => StorageFileRole.Marker,
         OwnerFile.Name => StorageFileRole.Owner,
         IdentityFile.Name => StorageFileRole.Identity,
+        StateRecordFile.Name => StorageFileRole.StateRecord,
         _ when Contents is not null => Contents.RoleOf(name),
         _ when SegmentFiles.NumberOf(name) is not null => StorageFileRole.Log,
         _ => SnapshotName.IsFile(name) ? StorageFileRole.Snapshot : StorageFileRole.Unknown,

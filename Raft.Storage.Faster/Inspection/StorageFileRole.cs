@@ -29,4 +29,7 @@ public enum StorageFileRole
 
     /// <summary>The IDs of the node's cluster and of its members' storages.</summary>
     Identity,
+
+    /// <summary>The checksums that the node must reproduce after a restart.</summary>
+    StateRecord,
 }

@@ -78,6 +78,9 @@ public sealed class RaftHostOptions
     /// <inheritdoc cref="RaftNodeOptions.ChecksumInterval"/>
     public TimeSpan ChecksumInterval { get; set; } = TimeSpan.FromSeconds(10);
 
+    /// <inheritdoc cref="RaftNodeOptions.AcceptChangedStateUntil"/>
+    public DateTimeOffset? AcceptChangedStateUntil { get; set; }
+
     /// <inheritdoc cref="RaftNodeOptions.MaxWriteStallTicks"/>
     public int MaxWriteStallTicks { get; set; } = 50;
 

@@ -57,6 +57,11 @@ internal sealed class RaftSectionCheck(IConfigurationSection section) : IConfigu
                 : $"{leaf.Path} '{value}' is not a duration: write hours, minutes and seconds, such as 00:00:00.1 for 100 milliseconds.";
         }
 
+        if (type == typeof(DateTimeOffset))
+        {
+            return CanRead(type, value) ? null : $"{leaf.Path} '{value}' is not a time: write it as in 2030-01-31T12:00Z.";
+        }
+
         if (type.IsEnum)
         {
             return Enum.GetNames(type).Contains(value, StringComparer.OrdinalIgnoreCase) ? null

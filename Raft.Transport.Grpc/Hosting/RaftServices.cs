@@ -91,6 +91,7 @@ public static class RaftServices
         Snapshots = options.Snapshots,
         MaxStaleness = options.MaxStaleness,
         ChecksumInterval = options.ChecksumInterval,
+        AcceptChangedStateUntil = options.AcceptChangedStateUntil,
         ClusterId = options.ClusterId,
         MailboxCapacity = options.MailboxCapacity,
         MailboxBytes = options.MailboxBytes,

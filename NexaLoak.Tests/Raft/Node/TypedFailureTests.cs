@@ -2,11 +2,13 @@ using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Tests.Hosting;
 using NexaLoak.Tests.Node.Durable;
 using NUnit.Framework;
 using Raft.Core.Log;
 using Raft.Core.Node;
+using Raft.Core.Node.Checksums;
 using Raft.Core.Sessions;
 using Raft.Core.StateMachine;
 using Raft.Testing;
@@ -60,19 +62,22 @@ internal sealed class TypedFailureTests
     }
 
     [Test]
-    public void A_capture_of_a_mutable_state_excludes_later_commands()
+    public async Task A_capture_of_a_mutable_state_excludes_later_commands()
     {
         var machine = new InPlace();
         machine.Apply(EntryOf(1));
-        ulong expected = ((IImmutableState)machine).CaptureChecksum()(CancellationToken.None);
-        Func<CancellationToken, ulong> checksum = ((IImmutableState)machine).CaptureChecksum();
+        ulong expected = await machine.ComputeChecksumAsync(CancellationToken.None);
+        var scheduler = new ManualScheduler();
+        var probe = new StateProbe(machine, version: 1, scheduler, NullLogger.Instance);
+        Task<StateChecksum?> checksum = probe.ComputeAsync(index: 1, inBackground: true, CancellationToken.None);
         using IStateMachineSnapshot snapshot = machine.Capture();
         machine.Apply(EntryOf(2));
 
         using var content = new MemoryStream();
         snapshot.WriteTo(content, CancellationToken.None);
         Assert.That(content.ToArray(), Is.EqualTo("[1]"u8.ToArray()));
-        Assert.That(checksum(CancellationToken.None), Is.EqualTo(expected));
+        scheduler.Advance(TimeSpan.Zero);
+        Assert.That((await checksum)?.Value, Is.EqualTo(expected));
     }
 
     [Test]

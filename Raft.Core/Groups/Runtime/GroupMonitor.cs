@@ -91,7 +91,7 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
     private static string Advice(GroupId id, RaftStatus status, ClusterConfiguration cluster)
     {
         NodeId[] removed = [.. status.Configuration.Members.Where(node => status.Configuration.IsVoter(node) && !cluster.Contains(node))];
-        return status.IsStateDiverged || status.DivergedMembers.Count > 0
+        return status is { IsStateDiverged: true, StateRefusal: null } || status.DivergedMembers.Count > 0
                 ? $" Delete only the data of group {id}."
             : status.Leader.IsNone && removed.Length > 0
                 ? $" The group still counts voters that the cluster has removed: {string.Join(", ", removed)}. "

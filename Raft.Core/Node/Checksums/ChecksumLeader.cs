@@ -53,6 +53,9 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         core.HoldsSnapshots = Round is null || !(_ticks - _closedAt <= electionTicks);
     }
 
+    /// <summary>Begins another comparison once the current one has ended.</summary>
+    public void Request() => _isRequested = true;
+
     public void OnResponse(in Message response)
     {
         // No round has the number 0, so older leaders ignore a restarted member's request.
@@ -63,14 +66,18 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         }
 
         core.SetDiverged(response.From, response.Reject);
-        if ((ChecksumAnswer)response.RejectHint is ChecksumAnswer.Independent or ChecksumAnswer.Copied)
+        if (own.ExchangesReports && BinaryRecord.Detach(response, ReplicaReport.Read) is { } report)
         {
-            round.Checksums[response.From] = response.Commit;
+            round.Reports[response.From] = report;
+            round.Announced.TryAdd(response.From, RulingKind.Open);
         }
         else
         {
-            // The member may have been rebuilt since its last answer.
-            round.Checksums.Remove(response.From);
+            // An answer without a checksum replaces an earlier one too, because the member may have been rebuilt since.
+            bool isKnown = (ChecksumAnswer)response.RejectHint is ChecksumAnswer.Independent or ChecksumAnswer.Copied;
+            ulong evidence = response.Reject ? 0 : ReplicaReport.Conclusive;
+            round.Reports[response.From] = new(ReplicaStanding.Serving, evidence, isKnown ? new(own.Format, response.Commit) : null);
+            round.Announced.Remove(response.From);
         }
 
         if ((ChecksumAnswer)response.RejectHint == ChecksumAnswer.Copied)
@@ -91,30 +98,33 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
 
     private void Decide(ChecksumRound round, NodeId answered)
     {
-        bool isOver = _waitedTicks > AnswerElections * electionTicks;
-        bool isNew = round.Decide(core.Configuration, isOver);
+        round.IsOverdue = _waitedTicks > AnswerElections * electionTicks;
+        round.Reports[core.Id] = own.Report;
+        bool isNew = round.Decide(core.Configuration, own.Format);
         if (isNew)
         {
             Announce(round);
         }
 
-        if (round.Verdict == ChecksumVerdict.Agreed)
+        foreach ((NodeId member, ReplicaReport report) in round.Reports.Where(known => known.Key != core.Id))
         {
-            // The others first, so that a leader that has diverged hands over to none of them.
-            // Each answer is judged once, because its sender may have been rebuilt since.
-            foreach (
-                (NodeId member, ulong checksum) in round.Checksums.Where(known => isNew ? known.Key != core.Id : known.Key == answered)
-            )
+            if (!report.IsServing && round.Announced[member] != round.RuleOn(member, core.Configuration).Kind)
             {
-                core.SetDiverged(member, checksum != round.Majority);
+                Announce(round, member);
             }
 
-            core.IsStateCopied = false;
-            isOver |= round.Checksums.ContainsKey(core.Id);
+            // The others first, so that a leader that has diverged hands over to none of them.
+            // Each answer is judged once, because its sender may have been rebuilt since.
+            if ((isNew || member == answered) && report.Checksum?.Matches(round.Majority) is { } matches)
+            {
+                core.SetDiverged(member, !matches || report.Standing == ReplicaStanding.Refused);
+            }
         }
 
+        core.IsStateCopied &= round.Verdict != ChecksumVerdict.Agreed;
+        round.OwnRuling = round.RuleOn(core.Id, core.Configuration);
         own.JudgeSelf();
-        _closedAt ??= isOver ? _ticks : null;
+        _closedAt ??= round is { IsOverdue: true } or { Verdict: ChecksumVerdict.Agreed, Own: not null } ? _ticks : null;
     }
 
     /// <summary>Repeated each election timeout, for lost messages and restarted members. Older versions ignore it.</summary>
@@ -124,21 +134,35 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         {
             if (member != core.Id && HasState(member))
             {
-                send(
-                    new Message
-                    {
-                        Type = own.Format == 0 ? MessageType.ChecksumRequest : MessageType.VersionedChecksumRequest,
-                        LogTerm = own.Format,
-                        From = core.Id,
-                        To = member,
-                        Term = round.Term,
-                        ReadContext = round.Number,
-                        LogIndex = round.Index,
-                        RejectHint = (ulong)round.Verdict,
-                        Commit = round.Majority,
-                    }
-                );
+                Announce(round, member);
             }
         }
+    }
+
+    private void Announce(ChecksumRound round, NodeId member)
+    {
+        Ruling ruling = round.RuleOn(member, core.Configuration) with { Process = round.Reports.GetValueOrDefault(member)?.Process ?? 0 };
+        bool understandsRulings = round.Announced.ContainsKey(member);
+        if (understandsRulings)
+        {
+            round.Announced[member] = ruling.Kind;
+        }
+
+        bool understandsVerdict = understandsRulings || round.Majority is null || round.Majority.Format == own.Format;
+        send(
+            new Message
+            {
+                Type = own.Format == 0 ? MessageType.ChecksumRequest : MessageType.VersionedChecksumRequest,
+                LogTerm = own.Format,
+                From = core.Id,
+                To = member,
+                Term = round.Term,
+                ReadContext = round.Number,
+                LogIndex = round.Index,
+                RejectHint = (ulong)(understandsVerdict ? round.Verdict : ChecksumVerdict.Open),
+                Commit = round.Majority?.Value ?? 0,
+                Entries = own.ExchangesReports ? BinaryRecord.Attach(ruling.Write) : default,
+            }
+        );
     }
 }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Raft.Core.Consensus;
-using Raft.Core.Node.Scheduling;
-using Raft.Core.StateMachine;
+using Raft.Core.Node.Restarts;
 
 namespace Raft.Core.Node.Checksums;
 
@@ -10,28 +9,51 @@ namespace Raft.Core.Node.Checksums;
 /// node's loop, except for the computation.
 /// </summary>
 /// <param name="core">The node's core.</param>
-/// <param name="machine">The application's state machine.</param>
+/// <param name="probe">Computes the checksum.</param>
 /// <param name="apply">Calls the state machine between two entries.</param>
-/// <param name="scheduler">Computes the checksum of an immutable state in the background.</param>
+/// <param name="guard"><c>null</c> for a durable state machine, which does not rebuild its state at a start.</param>
 /// <param name="post">Runs an action in the node's loop.</param>
 /// <param name="send">Sends a message.</param>
 /// <param name="logger">The node's logger.</param>
 internal sealed partial class ChecksumReplica(
     RaftCore core,
-    IStateChecksum machine,
+    StateProbe probe,
     ApplyLoop apply,
-    NodeScheduler scheduler,
+    StateGuard? guard,
     Action<Action> post,
     Action<Message> send,
     ILogger logger
 )
 {
     private readonly ILogger _logger = logger;
+    private ulong _leaderFormat;
 
-    /// <summary>Only checksums of the same format are comparable.</summary>
-    public required ulong Format { get; init; }
+    /// <inheritdoc cref="StateChecksum.Format"/>
+    public ulong Format => probe.Format;
 
-    /// <summary>The last request came from a leader with another format.</summary>
+    /// <inheritdoc cref="ReplicaReport.Process"/>
+    public required ulong Process { get; init; }
+
+    /// <summary>A majority has contradicted the state that this replica served. It is stored, unlike a refusal at the start.</summary>
+    public required bool IsDiverged { get; set; }
+
+    public bool ExchangesReports => guard is not null;
+
+    public ReplicaReport Report
+    {
+        get
+        {
+            (ReplicaStanding standing, ulong evidence) = guard switch
+            {
+                { Refusal: not null } => (ReplicaStanding.Refused, guard.Replay.Difference is null ? 0 : guard.Replay.Evidence),
+                { IsAdmitted: false } => (ReplicaStanding.Starting, guard.Doubt is null ? guard.Replay.Evidence : 0),
+                _ => (IsDisputed ? ReplicaStanding.Disputed : ReplicaStanding.Serving, IsDiverged ? 0 : ReplicaReport.Conclusive),
+            };
+            return new(standing, evidence, Round?.Own) { Process = Process };
+        }
+    }
+
+    /// <summary>The last request came from a leader whose checksums this node cannot compare with its own.</summary>
     public bool IsIncomparable { get; private set; }
 
     /// <summary>The newest comparison that this node knows of.</summary>
@@ -45,8 +67,8 @@ internal sealed partial class ChecksumReplica(
     /// <summary>The last comparison that had a result found differences and no majority.</summary>
     public bool IsDisputed { get; private set; }
 
-    /// <summary>A checksum from this process has been part of a comparison that had a result.</summary>
-    public bool HasBeenCompared { get; private set; }
+    /// <summary>The state machine threw when it last computed a checksum.</summary>
+    public bool HasFailed { get; private set; }
 
     /// <summary>A state machine that is still busy with an earlier checksum skips this one, or it might never apply a command.</summary>
     public void Begin(ChecksumRound round) => (Round, DueAt) = (round, IsComputing ? null : round.Index);
@@ -58,7 +80,9 @@ internal sealed partial class ChecksumReplica(
             return;
         }
 
-        IsIncomparable = request.LogTerm != Format;
+        Ruling? ruling = ExchangesReports ? BinaryRecord.Detach(request, Ruling.Read) : null;
+        _leaderFormat = request.LogTerm;
+        IsIncomparable = ruling is null && _leaderFormat != Format && !StateChecksum.IsTyped(_leaderFormat & Format);
         if (IsIncomparable)
         {
             return;
@@ -77,9 +101,14 @@ internal sealed partial class ChecksumReplica(
             Begin(new ChecksumRound(request.Term, request.ReadContext, request.LogIndex));
         }
 
-        if (Round!.Number == request.ReadContext && Round.Verdict != ChecksumVerdict.Agreed && request.RejectHint != 0)
+        if (Round!.Number == request.ReadContext)
         {
-            (Round.Verdict, Round.Majority) = ((ChecksumVerdict)request.RejectHint, request.Commit);
+            Round.OwnRuling = ruling is null || ruling.Process == Process ? ruling : Ruling.Open;
+            if (Round.Verdict != ChecksumVerdict.Agreed && request.RejectHint != 0)
+            {
+                Round.Verdict = (ChecksumVerdict)request.RejectHint;
+                Round.Majority = Round.Verdict == ChecksumVerdict.Agreed ? ruling?.Expected ?? new(_leaderFormat, request.Commit) : null;
+            }
         }
 
         JudgeSelf();
@@ -120,16 +149,19 @@ internal sealed partial class ChecksumReplica(
         }
 
         IsDisputed = isDisputed;
-        HasBeenCompared |= round.Checksums.ContainsKey(core.Id);
-        if (isDisputed || !round.Checksums.TryGetValue(core.Id, out ulong own) || core.IsStateDiverged == (own != round.Majority))
+
+        // A replica that has not served yet is refused instead, which leaves no trace for its previous version.
+        if (round.Own?.Matches(round.Majority) is not { } matches || IsDiverged != matches || (!matches && guard?.IsAdmitted == false))
         {
             return;
         }
 
-        core.SetDiverged(core.Id, own != round.Majority);
-        if (core.IsStateDiverged)
+        IsDiverged = !matches;
+        core.SetDiverged(core.Id, IsDiverged || guard?.Refusal is not null);
+        if (IsDiverged)
         {
-            LogDiverged(round.Index, own, round.Majority);
+            string difference = round.Own.DescribeDifference(round.Majority!);
+            LogDiverged(round.Index, difference);
         }
         else
         {
@@ -142,40 +174,29 @@ internal sealed partial class ChecksumReplica(
             (isExact, stop) =>
             {
                 Task computed = ComputeAsync(round, isExact, stop);
-                return machine is IImmutableState ? Task.CompletedTask : computed;
+                return probe.Typed is null ? computed : Task.CompletedTask;
             }
         );
 
     private async Task ComputeAsync(ChecksumRound round, bool isExact, CancellationToken stop)
     {
-        ulong? checksum = null;
-        try
+        StateChecksum? checksum = null;
+        if (isExact)
         {
-            if (isExact && machine is IImmutableState state)
-            {
-                Func<CancellationToken, ulong> compute = state.CaptureChecksum();
-                await scheduler.SwitchTo(NodeWork.Snapshot);
-                checksum = compute(stop);
-            }
-            else if (isExact)
-            {
-                checksum = await machine.ComputeChecksumAsync(stop).ConfigureAwait(false);
-            }
-        }
-        catch (Exception error) when (error is not OperationCanceledException || !stop.IsCancellationRequested)
-        {
-            LogFailed(round.Index, error);
+            Task<StateChecksum?> computed = guard?.Recorder.MeasureAsync(round.Index, inBackground: true, stop)
+                ?? probe.ComputeAsync(round.Index, inBackground: true, stop);
+            checksum = await computed.ConfigureAwait(false);
         }
 
-        post(() => OnComputed(round, checksum));
+        post(() => OnComputed(round, checksum, hasFailed: isExact && checksum is null));
     }
 
-    private void OnComputed(ChecksumRound round, ulong? checksum)
+    private void OnComputed(ChecksumRound round, StateChecksum? checksum, bool hasFailed)
     {
-        IsComputing = false;
-        if (checksum is { } own && round == Round)
+        (IsComputing, HasFailed) = (false, hasFailed);
+        if (checksum is not null && round == Round)
         {
-            round.Checksums[core.Id] = own;
+            round.Own = checksum;
             JudgeSelf();
             Answer();
         }
@@ -188,7 +209,9 @@ internal sealed partial class ChecksumReplica(
             return;
         }
 
-        bool isKnown = Round!.Checksums.TryGetValue(core.Id, out ulong own);
+        // A leader that ignores the report would count any checksum as a vote in its own format.
+        ReplicaReport report = Report;
+        bool isVote = Round!.OwnRuling is not null || (_leaderFormat == Format && report.Standing != ReplicaStanding.Refused);
         ChecksumAnswer answer = core.IsStateCopied ? ChecksumAnswer.Copied : ChecksumAnswer.Independent;
         send(
             new Message
@@ -198,26 +221,24 @@ internal sealed partial class ChecksumReplica(
                 To = core.Leader,
                 Term = Round.Term,
                 ReadContext = Round.Number,
-                RejectHint = (ulong)(isKnown ? answer : ChecksumAnswer.None),
-                Commit = own,
+                RejectHint = (ulong)(isVote && Round.Own is not null ? answer : ChecksumAnswer.None),
+                Commit = Round.Own?.Value ?? 0,
                 Reject = core.IsStateDiverged,
+                Entries = Round.OwnRuling is null ? default : BinaryRecord.Attach(report.Write),
             }
         );
     }
 
     [LoggerMessage(
         Level = LogLevel.Critical,
-        Message = "This replica has diverged: its checksum at index {Index} is {Own:x16}, and the majority's is {Majority:x16}. "
+        Message = "This replica has diverged: its state at index {Index} is not the majority's ({Difference}). "
             + "It serves no reads and does not lead. Stop it, delete its data, and let it rejoin"
     )]
-    private partial void LogDiverged(ulong index, ulong own, ulong majority);
+    private partial void LogDiverged(ulong index, string difference);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The replicas' states differ, and no checksum has a majority at {Round}")]
     private partial void LogDisputed(ChecksumRound round);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "This replica agrees with the majority at index {Index}, and serves again")]
     private partial void LogAgreesAgain(ulong index);
-
-    [LoggerMessage(Level = LogLevel.Error, Message = "The state machine could not compute its checksum at index {Index}")]
-    private partial void LogFailed(ulong index, Exception error);
 }

@@ -40,6 +40,13 @@ internal sealed class RestartDrill(NodeWorld world, NodeCluster cluster, NodeOpe
         World.Run(Limit, () => read.IsCompleted || node.Status is { IsReady: true } or { IsStateDiverged: true });
         Require(node.Status.IsStateDiverged && !read.IsCompleted, $"node {host.Id} serves with a wrong state, or is not compared");
         host.DamagedGroup = null;
+
+        // Only a restart ends the refusal of a replica that has not reproduced its own state.
+        if (node.Status.StateRefusal is not null)
+        {
+            host.Crash();
+            host.Start();
+        }
     }
 
     private void RestartWhileRejoining(NodeHost host)

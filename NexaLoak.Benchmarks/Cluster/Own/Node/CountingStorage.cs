@@ -33,6 +33,8 @@ internal sealed class CountingStorage(IRaftStorage inner) : IRaftStorage, IStora
     public void Read(ulong from, ulong to, long maxBytes, ICollection<Entry> into) => inner.Read(from, to, maxBytes, into);
 
     /// <inheritdoc/>
+    public void WriteStateRecord(ReadOnlySpan<byte> record) => inner.WriteStateRecord(record);
+
     public ISnapshotWriter CreateSnapshot() => inner.CreateSnapshot();
 
     /// <inheritdoc/>

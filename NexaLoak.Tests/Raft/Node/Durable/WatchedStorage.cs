@@ -21,6 +21,8 @@ internal sealed class WatchedStorage(IRaftStorage inner) : IRaftStorage
 
     public void Read(ulong from, ulong to, long maxBytes, ICollection<Entry> into) => inner.Read(from, to, maxBytes, into);
 
+    public void WriteStateRecord(ReadOnlySpan<byte> record) => inner.WriteStateRecord(record);
+
     public ISnapshotWriter CreateSnapshot() => inner.CreateSnapshot();
 
     public Stream OpenSnapshot(SnapshotMetadata snapshot)

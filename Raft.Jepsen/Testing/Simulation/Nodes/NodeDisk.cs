@@ -71,6 +71,8 @@ internal sealed class NodeDisk(NodeWorld world, ulong id, NodeDisk? device = nul
 
     public void Read(ulong from, ulong to, long maxBytes, ICollection<Entry> into) => _inner.Read(from, to, maxBytes, into);
 
+    public void WriteStateRecord(ReadOnlySpan<byte> record) => _inner.WriteStateRecord(record);
+
     public ISnapshotWriter CreateSnapshot() => _inner.CreateSnapshot();
 
     public Stream OpenSnapshot(SnapshotMetadata snapshot) => _inner.OpenSnapshot(snapshot);

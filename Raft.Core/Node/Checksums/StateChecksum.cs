@@ -1,0 +1,51 @@
+using Raft.Core.StateMachine;
+using Raft.Core.StateMachine.Members;
+
+namespace Raft.Core.Node.Checksums;
+
+/// <summary>The checksum of a state, or of a series of replies.</summary>
+/// <param name="Format">The checksum's version minus 1, and <see cref="JsonChecksum.Format"/> for a typed state machine.</param>
+/// <param name="Value">Depends on the format.</param>
+/// <param name="Members">Is valid across versions. Only a typed state machine has it, and older versions of the library send none.</param>
+internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? Members = null)
+{
+    private const int MaxNamed = 5;
+
+    /// <summary>A typed state with no member that might be new, so an earlier version must have the same <see cref="Value"/>.</summary>
+    public bool HasNoNewMembers { get; init; }
+
+    /// <summary>The length of a typed state's JSON.</summary>
+    public long Size { get; init; }
+
+    public static bool IsTyped(ulong format) => (format & JsonChecksum.Format) != 0;
+
+    public static StateChecksum? Read(BinaryReader reader) =>
+        reader.ReadBoolean()
+            ? new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadBoolean() ? MemberChecksum.Read(reader) : null)
+            : null;
+
+    public static void Write(BinaryWriter writer, StateChecksum? checksum)
+    {
+        writer.Write(checksum is not null);
+        if (checksum is not null)
+        {
+            writer.Write(checksum.Format);
+            writer.Write(checksum.Value);
+            writer.Write(checksum.Members is not null);
+            checksum.Members?.Write(writer);
+        }
+    }
+
+    /// <summary>Whether two states are equal; <c>null</c> if the checksums cannot tell.</summary>
+    public bool? Matches(StateChecksum? other) =>
+        other is null ? null
+        : Members is not null && other.Members is not null ? !Members.FindDifferences(other.Members).Any()
+        : Value == other.Value ? true
+        : Format == other.Format || (HasNoNewMembers && IsTyped(other.Format) && Format > other.Format) ? false
+        : null;
+
+    public string DescribeDifference(StateChecksum expected) =>
+        Members is not null && expected.Members is not null
+            ? string.Join("; ", Members.FindDifferences(expected.Members).Take(MaxNamed))
+            : $"its checksum is {Value:x16} instead of {expected.Value:x16}";
+}

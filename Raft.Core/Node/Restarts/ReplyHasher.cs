@@ -1,0 +1,64 @@
+using System.Text.Json;
+using Raft.Core.Node.Checksums;
+using Raft.Core.StateMachine.Members;
+using static Raft.Core.Consensus.ElectionTimer;
+
+namespace Raft.Core.Node.Restarts;
+
+/// <summary>
+/// Sums up the application's replies. It ignores the order within a reply, which may list a hash table. The algorithm is part of the
+/// disk format.
+/// </summary>
+internal sealed class ReplyHasher(StateProbe probe)
+{
+    private static readonly ulong[] ByteHashes = [.. Enumerable.Range(1, 256).Select(static value => Mix((ulong)value))];
+
+    private readonly MemberHasher? _members = probe.Typed is { } typed ? new(typed.ReplyLayout) : null;
+    private ulong _sum;
+
+    /// <summary>Its members change with later replies.</summary>
+    public StateChecksum Checksum => new(probe.Format, _sum, _members?.Root);
+
+    public void Add(ulong index, ReadOnlySpan<byte> reply)
+    {
+        ulong hash = index;
+        if (_members is null)
+        {
+            foreach (byte next in reply)
+            {
+                hash += ByteHashes[next];
+            }
+        }
+        else if (TryAddJson(_members, index, reply))
+        {
+            return;
+        }
+
+        _sum += Mix(hash);
+    }
+
+    /// <summary>The replies of a typed state machine cannot be compared with those of a hand-written one.</summary>
+    public bool Contradicts(StateChecksum expected) =>
+        (_members is null) == (expected.Members is null)
+        && (_sum != expected.Value || _members?.Root.HasValuesOf(expected.Members!) == false);
+
+    /// <summary>Of a failed command, only the failure counts, because its message may change with the runtime.</summary>
+    private static bool TryAddJson(MemberHasher members, ulong index, ReadOnlySpan<byte> reply)
+    {
+        if (reply is [] or [0, ..])
+        {
+            return false;
+        }
+
+        try
+        {
+            members.AddDocument(reply, index);
+            return true;
+        }
+        catch (JsonException)
+        {
+            // A subclass encodes its own replies.
+            return false;
+        }
+    }
+}

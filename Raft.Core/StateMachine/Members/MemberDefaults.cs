@@ -1,0 +1,58 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.Core.StateMachine.Members;
+
+/// <summary>Finds the values that members get from their initializers, by reading an empty JSON object.</summary>
+internal sealed class MemberDefaults(JsonSerializerOptions json)
+{
+    private readonly JsonSerializerOptions _lenient = new(json)
+    {
+        RespectNullableAnnotations = false,
+        RespectRequiredConstructorParameters = false,
+        TypeInfoResolver = json.TypeInfoResolver!.WithAddedModifier(AllowBlank),
+    };
+
+    public void Assign(Type type, JsonLayout layout)
+    {
+        if (layout.Members is null || type.IsAbstract || WriteBlank(type) is not { } blank)
+        {
+            return;
+        }
+
+        var hasher = new MemberHasher(layout);
+        hasher.AddDocument(blank, location: 0);
+        foreach (JsonMember member in layout.Members)
+        {
+            member.Default = hasher.Root.Members.GetValueOrDefault(member.Name)?.Whole;
+        }
+    }
+
+    private static void AllowBlank(JsonTypeInfo info)
+    {
+        foreach (JsonPropertyInfo property in info.Properties)
+        {
+            property.IsRequired = false;
+            property.Get = JsonMember.IsComputedBy(property) ? null : property.Get;
+            if (property.PropertyType.Name == "ImmutableArray`1")
+            {
+                // An uninitialized array, whose hash code is 0, cannot be written.
+                property.ShouldSerialize = static (_, array) => array!.GetHashCode() != 0;
+            }
+        }
+    }
+
+    /// <summary>Returns <c>null</c> if the type cannot be blank, for example because its constructor checks the arguments.</summary>
+    private byte[]? WriteBlank(Type type)
+    {
+        try
+        {
+            JsonTypeInfo info = _lenient.GetTypeInfo(type);
+            return JsonSerializer.SerializeToUtf8Bytes(JsonSerializer.Deserialize("{}"u8, info), info);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return null;
+        }
+    }
+}
