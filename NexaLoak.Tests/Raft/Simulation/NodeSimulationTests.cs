@@ -55,6 +55,9 @@ internal sealed class NodeSimulationTests
     [TestCase(NodeMutant.LeaderClockTrusted, "N5 ")]
     [TestCase(NodeMutant.LeaseAssumed, "N4 ")]
     [TestCase(NodeMutant.DuplicateForwardApplied, "N2 ")]
+    [TestCase(NodeMutant.StateRecordDropped, "N23 ")]
+    [TestCase(NodeMutant.VersionsNotCompared, "N23 |N24 ")]
+    [TestCase(NodeMutant.CopyCounted, "N25 ")]
     [Long]
     public void A_disabled_safeguard_is_found(NodeMutant mutant, string property)
     {
@@ -67,7 +70,10 @@ internal sealed class NodeSimulationTests
             NodeMutant.SequencesRepeat => 23,
             NodeMutant.ClientClockTrusted => 9,
             NodeMutant.LeaderClockTrusted => 6,
-            NodeMutant.LeaseAssumed => 59,
+            NodeMutant.LeaseAssumed => 74,
+            NodeMutant.StateRecordDropped => 46,
+            NodeMutant.VersionsNotCompared => 19,
+            NodeMutant.CopyCounted => 4,
             _ => 0,
         };
         SimulationResult? found = Enumerable.Range(0, 2_000).OrderBy(seed => seed != likely)

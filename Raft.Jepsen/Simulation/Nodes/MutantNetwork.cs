@@ -1,4 +1,5 @@
 using Raft.Core.Consensus;
+using Raft.Core.Node.Checksums;
 using Raft.Core.Node.Identity;
 
 namespace Raft.Jepsen.Simulation.Nodes;
@@ -30,6 +31,15 @@ internal sealed class MutantNetwork(NodeWorld world, NodeMutant mutant) : NodeNe
             (NodeMutant.LeaseAssumed, MessageType.HeartbeatResponse or MessageType.AppendResponse) => message with
             {
                 LeasePromise = int.MaxValue,
+            },
+            (NodeMutant.VersionsNotCompared, MessageType.VersionedChecksumRequest) when StateChecksum.IsTyped(message.LogTerm) =>
+                message with
+                {
+                    Entries = default,
+                },
+            (NodeMutant.CopyCounted, MessageType.ChecksumResponse) when message.RejectHint == (ulong)ChecksumAnswer.Copied => message with
+            {
+                RejectHint = (ulong)ChecksumAnswer.Independent,
             },
             _ => message,
         };

@@ -28,4 +28,13 @@ internal enum NodeMutant
 
     /// <summary>The leader does not recognise a forwarded command that arrives twice.</summary>
     DuplicateForwardApplied,
+
+    /// <summary>A restarted replica is not compared with its own earlier state.</summary>
+    StateRecordDropped,
+
+    /// <summary>A starting replica is not compared with replicas of another version.</summary>
+    VersionsNotCompared,
+
+    /// <summary>A replica that has installed a snapshot counts toward a checksum majority at once.</summary>
+    CopyCounted,
 }

@@ -1,3 +1,5 @@
+using Raft.Jepsen.Simulation.Nodes.Updates;
+
 namespace Raft.Jepsen.Simulation.Nodes;
 
 /// <summary>
@@ -10,6 +12,7 @@ internal sealed class NodeRun
 
     private readonly ulong _seed;
     private readonly NodeWorld _world;
+    private readonly NodeWorld _updateWorld;
     private readonly NodeCluster _cluster;
     private readonly NodeCalls _calls;
     private readonly NodeClients _clients;
@@ -25,6 +28,7 @@ internal sealed class NodeRun
     {
         _seed = seed;
         _world = new NodeWorld(seed, log);
+        _updateWorld = new NodeWorld(~seed, log);
         _cluster = new NodeCluster(_world, mutant);
         _calls = new NodeCalls(_world);
         _clients = new NodeClients(_world, _cluster, _calls);
@@ -37,7 +41,7 @@ internal sealed class NodeRun
         _status = new StatusChecks(_world, _cluster, _operator.Groups);
     }
 
-    public IReadOnlyList<long> Occurrences => _world.Occurrences;
+    public IReadOnlyList<long> Occurrences => [.. _world.Occurrences.Zip(_updateWorld.Occurrences, static (one, other) => one + other)];
 
     /// <param name="duration">Microseconds of faults.</param>
     public SimulationResult Run(long duration)
@@ -54,6 +58,8 @@ internal sealed class NodeRun
             RunDrills();
             RunCalm();
             RunRestarts(duration / 4);
+            UpdateRun.Draw(_updateWorld, _cluster.Mutant);
+            _world.Record(_updateWorld.TraceHash);
         }
         catch (Exception error)
         {
