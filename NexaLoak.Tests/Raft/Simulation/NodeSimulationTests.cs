@@ -37,6 +37,11 @@ internal sealed class NodeSimulationTests
     public void A_committed_change_ends_before_the_next_one_is_appended() =>
         Assert.That(new NodeRun(9_200_451, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
+    [Test]
+    [Long]
+    public void A_starting_replica_that_is_slower_than_the_comparisons_is_admitted() =>
+        Assert.That(new NodeRun(31_001_365, NodeMutant.None).Run(Duration).Failure, Is.Null);
+
     private static IEnumerable<int> ReplayedSeeds => Enumerable.Range(0, SeedCount.Of(4));
 
     [TestCaseSource(nameof(ReplayedSeeds))]

@@ -100,6 +100,9 @@ internal sealed partial class RestartCheck(
         Ruling ruling = (own.Matches(round.Majority), round.OwnRuling) switch
         {
             (false, _) => new(RulingKind.Opposed, round.Majority),
+
+            // A replica that is slower than the comparisons answers too late for a ruling, so the majority's checksum must suffice.
+            (_, { Kind: RulingKind.Open }) when round.Majority is not null && state.Doubt is null => new(RulingKind.Unopposed),
             (_, { } given) => given,
             (true, _) => new(RulingKind.Confirmed),
             _ => round.Verdict == ChecksumVerdict.Open ? Ruling.Open : new(RulingKind.Unopposed),
