@@ -37,7 +37,10 @@ public sealed partial class RaftNode
         // A long log or one long step takes its time, so only a node that applies nothing has a deadline.
         bool isWaitedFor = _proposals.Count > 0 || _reads.HasConfirmed;
         bool waitsForStep = _apply.IsBusy && !IsStateMachineStalled && _apply.Applied < _ready.ApplicableIndex;
-        if (!isWaitedFor || _apply.Applied != _lastProgress.Applied || waitsForStep)
+
+        // Further entries do not help the calls of a replica that has caught up and waits to be compared.
+        bool waitsForComparison = AwaitsComparison && _apply.Applied >= Tail;
+        if (!isWaitedFor || (!waitsForComparison && (_apply.Applied != _lastProgress.Applied || waitsForStep)))
         {
             _lastProgress = (_apply.Applied, _ticksSeen);
         }

@@ -42,6 +42,11 @@ internal sealed class NodeSimulationTests
     public void A_starting_replica_that_is_slower_than_the_comparisons_is_admitted() =>
         Assert.That(new NodeRun(31_001_365, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
+    [Test]
+    [Long]
+    public void A_call_that_waits_for_a_comparison_times_out() =>
+        Assert.That(new NodeRun(32_001_012, NodeMutant.None).Run(Duration).Failure, Is.Null);
+
     private static IEnumerable<int> ReplayedSeeds => Enumerable.Range(0, SeedCount.Of(4));
 
     [TestCaseSource(nameof(ReplayedSeeds))]
