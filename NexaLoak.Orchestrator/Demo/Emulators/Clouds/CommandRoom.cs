@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Globalization;
-using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 
@@ -23,7 +22,7 @@ internal sealed class CommandRoom(string command) : IMachineRoom
     {
         if (sender is Process { ExitCode: not 0 and var code } process)
         {
-            Console.Error.WriteLine($"The machine {process.StartInfo.ArgumentList[0]} ended with {ExitStatus.Describe(code)}.");
+            Console.Error.WriteLine($"The machine {process.StartInfo.ArgumentList[0]} ended with exit code {code}.");
         }
     }
 
