@@ -80,7 +80,9 @@ internal sealed class BlockedPathTests(int servers) : PhoneFixture(servers)
         string[] parallel = "--http1.1 --parallel --parallel-immediate --parallel-max 70 --output page-#1".Split();
         (await phone.RequestAsync(seconds: 60, [.. parallel, $"https://{Names.Ipv4Site}/bytes/30000?[1-70]"])).Require();
 
-        Assert.That(passed.Distinct().Count(flow => flow.FirstRecordSize is not null), Is.EqualTo(1));
+        // The probes of Vision pass too, until their handshakes end.
+        IEnumerable<Flow> established = passed.Distinct().Where(flow => flow.FirstRecordSize is not null);
+        Assert.That(established.Count(flow => !Block.Vision.Matches(flow, flow.Remote.Address)), Is.EqualTo(1));
     }
 
     // Only REALITY can send another name than that of the certificate, and it admits only Xray.
