@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Features.Secrets;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 
 namespace NexaLoak.Orchestrator.Commands.Help;
 
@@ -25,7 +26,7 @@ internal static class UsageErrors
             : GuessedWords.In(parsed.CommandResult) is { } guess && Values(parsed).Contains(guess)
                 ? $"'{guess.Value}' looks like a command, but {command} takes it as a name or a text."
             : command == "nexaloak secrets set" && Positionals(parsed).Select(SecretNameRules.Meant).FirstOrDefault() is { } secret
-                ? $"This name only resembles that of a secret which the fleet uses. Did you mean '{command} {secret}'?"
+                ? $"This name only resembles that of a secret which the fleet uses. Did you mean {Credential.RemedyFor(secret)}?"
             : AmountWithoutOption(parsed);
         return warning is null ? null : $"{warning} To avoid this warning, put the value last, after '--'.";
     }

@@ -89,6 +89,7 @@ internal sealed class BackupScheduleTests
 
         await store.StopAsync();
         Assert.That((await PatchAsync("upload", right)).Warning, Does.Contain("the connection failed"));
+        Assert.That((await PatchAsync("upload", right)).Warning, Does.Contain("the connection failed"), "the same URL again");
         Assert.That((await PatchAsync("keep", 30)).Warning, Is.Null);
         Assert.That((plans.Current.Every.TotalHours, plans.Current.Kept, plans.Current.Upload?.AbsoluteUri), Is.EqualTo((6.0, 30, right)));
 

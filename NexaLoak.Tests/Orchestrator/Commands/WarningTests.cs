@@ -27,9 +27,19 @@ internal sealed class WarningTests(string answer)
 
     [Test]
     public Task A_name_like_a_secret_of_the_fleet() =>
-        AssertAsync($"secrets set backups --file {_fleet.Files.Config}", "Did you mean 'nexaloak secrets set backup'?", () =>
+        AssertAsync($"secrets set backups --file {_fleet.Files.Config}", "Did you mean 'nexaloak backup schedule", () =>
             _fleet.State.Secrets.Secrets.ContainsKey("backups")
         );
+
+    [Test]
+    public async Task A_secret_that_its_feature_cannot_read([Values("alerts", "backup", "clouds", "observers")] string name)
+    {
+        await _fleet.Connect().V2Async("DELETE", $"secrets/{name}");
+        await AssertAsync($"secrets set {name} --file {_fleet.Files.Config}", "turns that feature off", () =>
+            _fleet.State.Secrets.Secrets.ContainsKey(name)
+        );
+        await _fleet.Connect().V2Async("DELETE", $"secrets/{name}");
+    }
 
     [Test]
     public async Task An_upload_target_that_refuses()
@@ -43,13 +53,14 @@ internal sealed class WarningTests(string answer)
     }
 
     [Test]
-    public async Task A_past_expiry_for_all_users()
+    public async Task A_past_expiry_for_all_users([Values("edit --expires 2020-01-01", "extend --by -60d")] string change)
     {
         await _fleet.Connect().V2Async("POST", "users", """{ "name": "a" }""");
         await _fleet.Connect().V2Async("POST", "users", """{ "name": "b" }""");
+        (await ProgramRun.RunAsync([.. "users bulk edit --all --expires 30d --yes --config".Split(), _fleet.Files.Config])).Require();
 
         await AssertAsync(
-            $"users bulk edit --all --expires 2020-01-01{(answer == "script" ? " --yes" : "")}",
+            $"users bulk {change} --all{(answer == "script" ? " --yes" : "")}",
             "locks out all",
             () => !_fleet.State.Users.Users["a"].IsServed(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()),
             earlierAnswers: "y"

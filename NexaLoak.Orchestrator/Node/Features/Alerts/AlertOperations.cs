@@ -92,6 +92,7 @@ internal static class AlertOperations
         services
             .AddSingleton<AlertDocument>()
             .AddSingleton<AlertPlanReader>()
+            .CheckSecretWith<AlertPlanReader>()
             .AddSingleton<Messenger>()
             .AddSingleton<ChatDesk>()
             .AddController<NoLeaderWatch>()

@@ -60,7 +60,7 @@ internal static class BackupOperations
         "PUT /backup/schedule",
         Scopes.Admin,
         "Set the backup key, interval and upload URL.",
-        (request, context) => StoreAsync(request, mergedWith: null, context)
+        (request, context) => StoreAsync(request, mergedWith: null, testsUpload: true, context)
     )
     {
         Recover = (request, context) => ToResponse(BackupPlanReader.Parse(context.Get<BackupPlanReader>().WithKey(request.Content))),
@@ -89,7 +89,11 @@ internal static class BackupOperations
 
     /// <summary>Registers the feature.</summary>
     public static IServiceCollection AddBackup(this IServiceCollection services) =>
-        services.AddSingleton<BackupPlanReader>().AddSingleton<BackupMaker>().AddController<BackupController>();
+        services
+            .AddSingleton<BackupPlanReader>()
+            .CheckSecretWith<BackupPlanReader>()
+            .AddSingleton<BackupMaker>()
+            .AddController<BackupController>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapBackup(this IEndpointRouteBuilder routes) =>
@@ -137,7 +141,12 @@ internal static class BackupOperations
         return new BackupKeyResponse(secret);
     }
 
-    private static async Task<BackupScheduleResponse> StoreAsync(ContentRequest request, FleetData? mergedWith, RequestContext context)
+    private static async Task<BackupScheduleResponse> StoreAsync(
+        ContentRequest request,
+        FleetData? mergedWith,
+        bool testsUpload,
+        RequestContext context
+    )
     {
         FleetData basis = mergedWith ?? context.Fleet;
         string content = OperatorException.Validate(() => context.Get<BackupPlanReader>().WithKey(request.Content));
@@ -150,7 +159,7 @@ internal static class BackupOperations
             context.RequireMayRunPrograms("nexaloak backup schedule --public-key");
         }
 
-        if (await TestNewTargetAsync(plan, context) is { } failure)
+        if (testsUpload && await TestUploadAsync(plan, context) is { } failure)
         {
             context.Warn(failure);
         }
@@ -175,18 +184,19 @@ internal static class BackupOperations
     private static Task<BackupScheduleResponse> UpdateScheduleAsync(UpdateBackupScheduleRequest request, RequestContext context)
     {
         FleetData basis = context.Fleet;
+        bool testsUpload = request.Upload is not null;
         if (context.Get<BackupPlanReader>().Current is { Key.Length: > 0 } current)
         {
             string? upload = request.Clears(nameof(request.Upload)) ? null : request.Upload ?? current.Upload?.OriginalString;
             request = new(request.EveryHours ?? (int)current.Every.TotalHours, request.Keep ?? current.Kept, upload, request.Key);
         }
 
-        return StoreAsync(ToDocument(request), basis, context);
+        return StoreAsync(ToDocument(request), basis, testsUpload, context);
     }
 
-    // Uri's own equality ignores the password.
-    private static async Task<Message?> TestNewTargetAsync(BackupPlan plan, RequestContext context) =>
-        !context.IsDryRun && plan.Upload is { } url && url.AbsoluteUri != context.Get<BackupPlanReader>().Current.Upload?.AbsoluteUri
+    // Also if the URL is already saved, or repeating a command would look like a repair.
+    private static async Task<Message?> TestUploadAsync(BackupPlan plan, RequestContext context) =>
+        !context.IsDryRun && plan.Upload is { } url
             ? await BackupUpload.TestAsync(new Uri(url, $"{context.Get<BackupMaker>().NameNow()}.test"), context.Cancellation)
             : null;
 

@@ -7,6 +7,7 @@ internal static class BanServices
     public static IServiceCollection AddBans(this IServiceCollection services) => services
         .AddSingleton<ObservationDocument>()
         .AddSingleton<ObservationPlanReader>()
+        .CheckSecretWith<ObservationPlanReader>()
         .AddSingleton<ConnectionSource>()
         .AddSingleton<ObserverAccess>()
         .AddSingleton<IObserverHost>(all => all.GetRequiredService<ObserverAccess>())

@@ -23,5 +23,6 @@ internal static class MeshServices
         .AddSingleton<MeshService>()
         .AddSingleton<GuestService>()
         .AddSingleton<ManageSettingsReader>()
+        .CheckSecretWith<ManageSettingsReader>()
         .AddController<MeshRouteController>();
 }

@@ -12,6 +12,7 @@ internal static class MachineServices
         .AddSingleton<IServerShells, SshShells>()
         .AddSingleton<CloudDocument>()
         .AddSingleton<CloudPlanReader>()
+        .CheckSecretWith<CloudPlanReader>()
         .AddSingleton<IStatusSource, ProvisioningDelays>()
         .AddSingleton<IProviderProbe, CloudProbe>()
         .AddSingleton<SetUpKeys>()

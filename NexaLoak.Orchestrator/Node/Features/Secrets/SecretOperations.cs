@@ -67,6 +67,7 @@ internal static class SecretOperations
         }
 
         string value = Normalize(request.Name, request.Value, context);
+        WarnOfUnusableSettings(request.Name, value, context);
         string? warning = request.Name switch
         {
             _ when value.Length == 0 => null,
@@ -78,6 +79,14 @@ internal static class SecretOperations
         };
         await context.Get<IFleetSecrets>().SetAsync(request.Name, value, context.Caller.Name, context.Cancellation);
         return Describe(request.Name, context) with { Warning = warning };
+    }
+
+    private static void WarnOfUnusableSettings(string name, string value, RequestContext context)
+    {
+        if (context.Get<IEnumerable<ISecretDocument>>().FirstOrDefault(one => one.SecretName == name)?.FindError(value) is { } error)
+        {
+            context.Warn($"The secret {name} holds a feature's settings. This value replaces them, and turns that feature off: {error}");
+        }
     }
 
     private static Task<string?> VerifyTokenAsync(string token, RequestContext context) =>

@@ -8,10 +8,13 @@ namespace NexaLoak.Orchestrator.Features;
 /// <param name="none">What holds without a document.</param>
 /// <param name="secrets">The fleet's secrets.</param>
 /// <param name="state">What the fleet knows.</param>
-internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets secrets, FleetState state)
+internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets secrets, FleetState state) : ISecretDocument
     where T : class
 {
     private volatile Known _known = new(null, none);
+
+    /// <inheritdoc/>
+    public string SecretName => name;
 
     /// <summary>Whether this server can say what holds. One that has just come to vote gets the key a moment later.</summary>
     public bool IsKnown => !state.View.Fleet.Secrets.Secrets.ContainsKey(name) || secrets.Read(name) is not null;
@@ -25,6 +28,10 @@ internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets sec
             if (text != _known.Text)
             {
                 _known = Parse(text);
+                if (_known.Error is { } error)
+                {
+                    OnUnusable(error.Message);
+                }
             }
 
             return _known.Content;
@@ -38,6 +45,9 @@ internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets sec
     /// <exception cref="OperatorException">This server cannot decrypt it yet.</exception>
     public string? RequireText() =>
         IsKnown ? secrets.Read(name) : throw OperatorException.Unavailable("This voter cannot read the fleet's secrets yet. Try again.");
+
+    /// <inheritdoc/>
+    public string? FindError(string text) => Parse(text).Error?.Message;
 
     /// <summary>Reads a document.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>
@@ -55,7 +65,6 @@ internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets sec
         }
         catch (OperatorException error)
         {
-            OnUnusable(error.Message);
             return new Known(text, none, error);
         }
     }

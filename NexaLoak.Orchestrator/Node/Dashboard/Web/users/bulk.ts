@@ -71,7 +71,7 @@ function askToChange(title: string, target: Partial<Change>, content: Child): vo
       ...kinds[kindOf(values)].read?.(values),
       ...previewed && { selection: previewed.selection, ...forceFor(previewed.impact) },
       // The preview has already warned of this.
-      ...previewed?.action === "edit" && Boolean(previewed.impact?.loseAccess) && { force: true },
+      ...Boolean(previewed?.impact?.loseAccess) && { force: true },
     }),
     preview,
     done: ({ action, changed: count }) => {

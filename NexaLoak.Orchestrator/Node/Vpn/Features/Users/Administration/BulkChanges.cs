@@ -31,12 +31,14 @@ internal static class BulkChanges
         AccessImpact? impact = change.Patch is { HasGroups: true }
             ? context.Get<ImpactCheck>().Require(fleet, changed.Select(user => UserChanges.Apply(user, change, now)), request.Force)
             : null;
-        if (request.Action == "edit" && LockoutBy(change, changed, fleet, now) is { } lockout)
+
+        // Only these two actions are meant to lock users out.
+        if (request.Action is not ("disable" or "delete") && LockoutBy(change, changed, fleet, now) is { } lockout)
         {
             impact = impact is { LocksOutEveryone: true } ? impact : lockout;
             if (request.Force is not true && !context.IsDryRun)
             {
-                context.Warn($"This edit locks out all {lockout.ActiveUsers} active users, and replaces their own limits.");
+                context.Warn($"This change locks out all {lockout.ActiveUsers} active users, and their present expiry dates are lost.");
             }
         }
 
