@@ -12,7 +12,7 @@ internal static class DefaultEntries
     public static ClientServer[] Of(int servers)
     {
         ClientServer[][] own = [.. Enumerable.Range(1, servers).Select(At)];
-        return [.. own.SelectMany(entries => entries), .. NameEntries.For(own, [Name]).Select(entry => entry with { Title = Name })];
+        return [.. own.SelectMany(entries => entries), .. NameEntries.For(own, [Name])];
     }
 
     private static ClientServer[] At(int number)

@@ -25,6 +25,8 @@ internal static class NameEntries
             .Select(entry =>
                 entry with
                 {
+                    // Entries of different servers must be equal to count as common.
+                    Title = name,
                     Location = "",
                     ReachesIpv6 = false,
                     Host = name,
