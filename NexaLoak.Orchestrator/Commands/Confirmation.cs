@@ -17,7 +17,11 @@ internal static class Confirmation
     public static WarningHandler ForWarnings(ParseResult arguments) =>
         ShouldAsk(arguments) && !arguments.GetValue(LocalNode.Json)
             ? new(Asks: true, (warning, cancellation) => AskAsync($"Warning: {warning}\nContinue anyway?", cancellation))
-            : new(Asks: false, (warning, cancellation) => Console.Error.WriteLineAsync($"Warning: {warning}".AsMemory(), cancellation));
+            : WarnOnly;
+
+    /// <summary>For a script, or a command that is about to ask anyway.</summary>
+    public static WarningHandler WarnOnly { get; } =
+        new(Asks: false, (warning, cancellation) => Console.Error.WriteLineAsync($"Warning: {warning}".AsMemory(), cancellation));
 
     /// <summary>Asks, and returns if the answer is yes.</summary>
     /// <exception cref="OperatorException">The answer is anything else.</exception>

@@ -189,6 +189,7 @@ internal static class UsersCommand
     private static async Task<int> AskAsync(ParseResult arguments, Func<OperatorClient, Task<UserOutput>> ask)
     {
         using OperatorClient node = LocalNode.Connect(arguments);
+        await UserOptions.ExplainExpiryAsync(arguments, Confirmation.ForWarnings(arguments));
         UserOutput answer = await ask(node);
         (TextWriter output, TextWriter errors) = (arguments.InvocationConfiguration.Output, arguments.InvocationConfiguration.Error);
         await output.WriteLineAsync(answer.Text);
@@ -197,7 +198,6 @@ internal static class UsersCommand
             await output.WriteLineAsync(QrPicture.Draw(link));
         }
 
-        await UserOptions.ExplainExpiryAsync(arguments);
         foreach (string warning in answer.Warnings)
         {
             await errors.WriteLineAsync(warning);

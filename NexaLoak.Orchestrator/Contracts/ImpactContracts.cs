@@ -22,6 +22,6 @@ internal sealed record AccessImpact(
     [property: Description("Those who can still connect, but whose subscription URL stops working.")] int LoseSubscription,
     [property: Description("Those who keep their subscription URL and only some of their links.")] int LoseSomeLinks,
     [property: Description("Others who may lose access, depending on their app, or on which name or older links they hold.")] int AtRisk,
-    [property: Description("Whether the change is refused without force.")] bool LocksOutEveryone,
+    [property: Description("Whether no active user keeps access. That needs force, unless they expire.")] bool LocksOutEveryone,
     IReadOnlyList<string> Reasons
 );

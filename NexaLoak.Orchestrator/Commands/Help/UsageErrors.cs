@@ -28,7 +28,7 @@ internal static class UsageErrors
             : command == "nexaloak secrets set" && Positionals(parsed).Select(SecretNameRules.Meant).FirstOrDefault() is { } secret
                 ? $"This name only resembles that of a secret which the fleet uses. Did you mean {Credential.RemedyFor(secret)}?"
             : AmountWithoutOption(parsed);
-        return warning is null ? null : $"{warning} To avoid this warning, put the value last, after '--'.";
+        return warning is null ? null : $"{warning} If you mean that word, put it last, after '--'.";
     }
 
     private static string? AmountWithoutOption(ParseResult parsed) =>

@@ -104,14 +104,14 @@ internal static class BulkUsersCommand
         using OperatorClient node = LocalNode.Connect(arguments);
         BulkUsersRequest request = Read(action, arguments);
         BulkUsersResponse preview = await node.CallAsync(UserOperations.Bulk, request, cancellationToken, isDryRun: true);
-        await UserOptions.ExplainExpiryAsync(arguments);
+        await UserOptions.ExplainExpiryAsync(arguments, Confirmation.WarnOnly);
         if (arguments.GetValue(DryRun) || preview.Changed == 0)
         {
             await PrintAsync(preview);
             return 0;
         }
 
-        if (preview.Impact is { LocksOutEveryone: true } impact && request.Force is null)
+        if (preview.Impact is { } impact && ImpactText.NeedsForce(impact) && request.Force is null)
         {
             throw new OperatorException(ImpactText.Refusal(impact));
         }

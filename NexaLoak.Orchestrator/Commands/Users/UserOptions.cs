@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
@@ -123,7 +124,7 @@ internal static class UserOptions
         };
 
     /// <summary>Says how an expiry date was read, if it is Persian or in the past.</summary>
-    public static async Task ExplainExpiryAsync(ParseResult arguments)
+    public static async Task ExplainExpiryAsync(ParseResult arguments, WarningHandler warnings)
     {
         DateTimeOffset now = DateTimeOffset.UtcNow;
         if (arguments.GetValue(Expires) is not { } typed || TypedExpiry.Read(typed, now) is not (> 0 and { } unixMs))
@@ -140,7 +141,7 @@ internal static class UserOptions
 
         if (unixMs <= now.ToUnixTimeMilliseconds())
         {
-            await notes.WriteLineAsync($"Warning: {typed} is in the past. An expired user cannot connect until you set a later date.");
+            await warnings.HandleAsync($"{typed} is in the past. An expired user cannot connect until you set a later date.", default);
         }
     }
 

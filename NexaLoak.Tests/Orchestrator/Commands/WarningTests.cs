@@ -42,6 +42,20 @@ internal sealed class WarningTests(string answer)
     }
 
     [Test]
+    public Task A_past_expiry_for_one_user() =>
+        AssertAsync("users add late --expires 2020-01-01", "is in the past", () => _fleet.State.Users.Users.ContainsKey("late"));
+
+    [Test]
+    public async Task A_token_that_replaces_one_with_other_settings()
+    {
+        const string Settings = """{ "scopes": ["users"], "validDays": 9 }""";
+        await _fleet.Connect().V2Async("PUT", "tokens/bill", Settings);
+        Assert.That((await _fleet.Connect().V2Async("PUT", "tokens/bill", Settings)).Warning, Is.Null, "a rotation");
+
+        await AssertAsync("tokens add bill", "revokes the token bill", () => _fleet.State.Access.Tokens["bill"].ExpiresUnixMs == 0);
+    }
+
+    [Test]
     public async Task An_upload_target_that_refuses()
     {
         await using var target = StubServer.Build();

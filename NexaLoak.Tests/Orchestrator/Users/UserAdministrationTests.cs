@@ -51,6 +51,7 @@ public sealed class UserAdministrationTests
             string edit = $$"""{ "action": "edit", "expiresText": "{{expiry}}", {{fields}} }""";
             ApiReply reply = await fleet.Connect().V2Async("POST", "user-changes", edit);
             Assert.That((int?)reply.Json["changed"], Is.EqualTo(2), reply.Body);
+            Assert.That(reply.Warning is null || (bool)reply.Json["impact"]!["locksOutEveryone"]!, reply.Body);
             return reply.Warning;
         }
     }

@@ -30,7 +30,7 @@ internal static class AccessOperations
         "PUT /tokens/{name}",
         Scopes.Admin,
         "Create or replace an API token, and show it once.",
-        (request, context) => context.Get<AccessService>().CreateTokenAsync(request, context.Caller, context.Cancellation)
+        CreateTokenAsync
     )
     {
         Credential = "token",
@@ -126,4 +126,23 @@ internal static class AccessOperations
     /// <summary>Adds the routes.</summary>
     public static void MapAccess(this IEndpointRouteBuilder routes) =>
         routes.MapOperations(ListTokens, CreateToken, DeleteToken, ListAuditEntries, GetCaller, CreateLoginLink, LogIn, LogOut);
+
+    // A rotation repeats the options. Without them, the name is probably reused by mistake, or the new token lacks its rights.
+    private static Task<TokenResponse> CreateTokenAsync(TokenRequest request, RequestContext context)
+    {
+        if (
+            context.Fleet.Access.Tokens.GetValueOrDefault(request.Name) is { } old
+            && !old.IsExpired(context.NowUnixMs)
+            && (
+                old.Scopes != (AccessService.ReadScopes(request.Scopes) ?? Scopes.Read)
+                || (old.ExpiresUnixMs > 0 && request.ValidDays is null)
+            )
+        )
+        {
+            string settings = string.Join(',', ScopeWords.Of(old.Scopes)) + (old.ExpiresUnixMs > 0 ? " and an expiry" : "");
+            context.Warn($"This revokes the token {request.Name}, which has the scope {settings}. The new token has other settings.");
+        }
+
+        return context.Get<AccessService>().CreateTokenAsync(request, context.Caller, context.Cancellation);
+    }
 }

@@ -53,7 +53,16 @@ internal sealed partial class BackupController(
         if (_pendingUpload.Length > 0 && plan.Upload is { } place)
         {
             using var content = new StreamContent(File.OpenRead(Path.Combine(Folder, _pendingUpload)));
-            await BackupUpload.PutAsync(_http, new Uri(place, _pendingUpload), content, cancellationToken).ConfigureAwait(false);
+            try
+            {
+                await BackupUpload.PutAsync(_http, new Uri(place, _pendingUpload), content, cancellationToken).ConfigureAwait(false);
+            }
+            catch (HttpRequestException error)
+            {
+                throw new OperatorException($"The upload of a backup to {place.Host} failed: {error.Message.TrimEnd('.')}. "
+                    + $"Repair the target, or run {Advised.SetBackupTarget()}.");
+            }
+
             _pendingUpload = "";
         }
     }

@@ -51,9 +51,11 @@ export async function call<R extends Route>(route: R, request: RequestOf<R>, opt
   const query = new URLSearchParams(hasJsonBody ? [] : fields.map(([name, value]) => [name, String(value)]));
   if (options.dryRun) query.set("dryRun", "true");
 
+  // The form for tokens shows its own warning, which the operator can accept.
+  const handling = route === "PUT /tokens/{name}" ? "lenient" : "strict";
   const { response, content } = await send(`api/v2${path}${String(query) && `?${query}`}`, {
     method,
-    headers: { ...credentials(), Prefer: "handling=strict", ...options.key && { "Idempotency-Key": options.key } },
+    headers: { ...credentials(), Prefer: `handling=${handling}`, ...options.key && { "Idempotency-Key": options.key } },
     body: hasJsonBody ? JSON.stringify(Object.fromEntries(fields)) : options.upload,
   });
   const fileName = /filename="?([^";]+)/.exec(response.headers.get("Content-Disposition") ?? "")?.[1];

@@ -70,8 +70,6 @@ function askToChange(title: string, target: Partial<Change>, content: Child): vo
       ...target,
       ...kinds[kindOf(values)].read?.(values),
       ...previewed && { selection: previewed.selection, ...forceFor(previewed.impact) },
-      // The preview has already warned of this.
-      ...Boolean(previewed?.impact?.loseAccess) && { force: true },
     }),
     preview,
     done: ({ action, changed: count }) => {

@@ -67,7 +67,7 @@ internal static class BulkChanges
     {
         int lost = changed.Count(user => user.IsServed(nowUnixMs) && !UserChanges.Apply(user, change, nowUnixMs).IsServed(nowUnixMs));
         return lost > 1 && lost == fleet.Users.Users.Values.Count(user => user.IsServed(nowUnixMs))
-            ? new AccessImpact(lost, lost, 0, 0, 0, 0, LocksOutEveryone: false, ["The new expiry is in the past."])
+            ? new AccessImpact(lost, lost, 0, 0, 0, 0, LocksOutEveryone: true, [ImpactText.PastExpiry])
             : null;
     }
 

@@ -5,13 +5,18 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 /// <summary>Describes an impact for operators.</summary>
 internal static class ImpactText
 {
+    public const string PastExpiry = "The new expiry is in the past.";
+
+    /// <summary>Whether the change is refused without force. A past expiry gets only a warning.</summary>
+    public static bool NeedsForce(AccessImpact impact) => impact is { LocksOutEveryone: true, Reasons: not [PastExpiry] };
+
     /// <summary>Each line begins with a line break, so that it can follow the outcome. Empty if there is no impact.</summary>
     public static string Describe(AccessImpact? impact) =>
         impact is null
             ? ""
             : $"\n{Counts(impact)}{string.Concat(impact.Reasons.Select(reason => $"\n  {reason}"))}"
                 + (impact.MustUpdate > 0 ? "\n  Apps are asked to update hourly. Users without a subscription need a new link." : "")
-                + (impact.LocksOutEveryone ? "\n  A change that locks out every active user needs --force." : "");
+                + (NeedsForce(impact) ? "\n  A change that locks out every active user needs --force." : "");
 
     /// <summary>The counts and the reasons on one line.</summary>
     public static string Summary(AccessImpact impact) => $"{Counts(impact)} {string.Join(' ', impact.Reasons)}";
