@@ -7,7 +7,7 @@ namespace Raft.Core.Node;
 public sealed partial class RaftNode
 {
     /// <summary>Election timeouts without a leader after which waits end. They outlast an ordinary election.</summary>
-    private const int WaitPatience = 3;
+    private const int WaitTimeouts = 3;
 
     private IObservedStateMachine? _observed;
 
@@ -21,7 +21,7 @@ public sealed partial class RaftNode
                 or { IsReplicationStalled: true }
                 or { IsStorageStalled: true }
                 or { IsStateMachineStalled: true }
-        || (Volatile.Read(ref _heardOfLeader) && _time.GetElapsedTime(Volatile.Read(ref _leaderContact)) > _electionTimeout * WaitPatience);
+        || (Volatile.Read(ref _heardOfLeader) && _time.GetElapsedTime(Volatile.Read(ref _leaderContact)) > _electionTimeout * WaitTimeouts);
 
     private void ObserveStateMachine(object stateMachine)
     {

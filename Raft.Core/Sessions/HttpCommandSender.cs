@@ -11,8 +11,8 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
     /// <summary>A large command gets time for its upload at this rate, so that copies do not compete for a slow link.</summary>
     private const double SlowBytesPerSecond = 100_000;
 
-    private const double MinPatienceSeconds = 1;
-    private const double MaxPatienceSeconds = 3;
+    private const double MinSilenceSeconds = 1;
+    private const double MaxSilenceSeconds = 3;
 
     /// <summary>The default timeout of an <see cref="HttpClient"/> would spend a call's whole retry time on one attempt.</summary>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
@@ -35,7 +35,7 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
         using var timeout = new CancellationTokenSource(AttemptTimeout, time);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         int route = Volatile.Read(ref _current);
-        Task due = Task.Delay(PatienceFor(command), time, end.Token);
+        Task due = Task.Delay(SilenceLimit(command), time, end.Token);
         List<Task<byte[]>> open = [PostAsync(route, command, end.Token)];
         try
         {
@@ -54,7 +54,7 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
                 }
 
                 await due.ConfigureAwait(false);
-                due = Task.Delay(PatienceFor(command), time, end.Token);
+                due = Task.Delay(SilenceLimit(command), time, end.Token);
                 if (tryDuplicate())
                 {
                     open.Add(PostAsync(route = Leave(route), command, end.Token));
@@ -76,10 +76,9 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
     private static async Task ObserveAsync(Task abandoned) => await abandoned.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>Grows while replies are slow, because duplicates would add to an overload.</summary>
-    private TimeSpan PatienceFor(ReadOnlyMemory<byte> command) =>
+    private TimeSpan SilenceLimit(ReadOnlyMemory<byte> command) =>
         TimeSpan.FromSeconds(
-            Math.Clamp(2 * Volatile.Read(ref _latencySeconds), MinPatienceSeconds, MaxPatienceSeconds)
-                + (command.Length / SlowBytesPerSecond)
+            Math.Clamp(2 * Volatile.Read(ref _latencySeconds), MinSilenceSeconds, MaxSilenceSeconds) + (command.Length / SlowBytesPerSecond)
         );
 
     private int Leave(int route)
