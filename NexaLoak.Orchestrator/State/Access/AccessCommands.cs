@@ -22,8 +22,8 @@ internal static class AccessCommands
         {
             return Transition.Invalid(fleet,
                 Message.Of("invalid_token",
-                    $"The token is invalid. Give it a name of lower-case letters, digits and hyphens, a scope, and a rate limit in "
-                    + $"requests per second."));
+                    $"No token was created. It needs a name of up to 32 lower-case letters, digits and hyphens, a scope, and a rate "
+                    + $"limit in requests per second."));
         }
 
         bool isRemote = token.IsRemote && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SetDashboard);
