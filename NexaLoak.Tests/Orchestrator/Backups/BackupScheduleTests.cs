@@ -32,6 +32,23 @@ internal sealed class BackupScheduleTests
     }
 
     [Test]
+    [Long]
+    public async Task A_failed_upload_is_reported_with_its_target_and_the_remedy()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        await using WebApplication store = StubServer.Build();
+        await store.StartAsync();
+        string key = BackupFile.MakeKey(Path.Combine(fleet.Files.Root, "backup.key"));
+        BackupController backups = fleet.ServicesOf(0).GetRequiredService<BackupController>();
+
+        await ScheduleAsync(fleet, new JsonObject { ["key"] = key, ["upload"] = store.Urls.Single() });
+
+        string? error = null;
+        await Eventually.Holds(() => (error = backups.Health.LastError?.Message) is not null, "the upload has failed");
+        Assert.That(error, Does.Contain("backup to 127.0.0.1 failed").And.Contain("404").And.Contain("nexaloak backup schedule"));
+    }
+
+    [Test]
     public async Task A_schedule_without_a_key_keeps_the_current_one()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
