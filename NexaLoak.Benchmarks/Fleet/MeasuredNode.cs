@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Benchmarks.Fleet;
 
@@ -60,7 +61,8 @@ internal sealed class MeasuredNode(string folder, IPEndPoint api, string? progra
         _process.BeginOutputReadLine();
         while (!await AnswersAsync(path))
         {
-            if (_process.HasExited || Stopwatch.GetElapsedTime(started) > Patience)
+            RequireRunning();
+            if (Stopwatch.GetElapsedTime(started) > Patience)
             {
                 throw new InvalidOperationException($"The node in {folder} does not answer; its last words are above.");
             }
@@ -87,7 +89,7 @@ internal sealed class MeasuredNode(string folder, IPEndPoint api, string? progra
     {
         if (Running.HasExited)
         {
-            throw new InvalidOperationException($"The node in {folder} exited with code {Running.ExitCode}.");
+            throw new InvalidOperationException($"The node in {folder} ended with {ExitStatus.Describe(Running.ExitCode)}.");
         }
     }
 
