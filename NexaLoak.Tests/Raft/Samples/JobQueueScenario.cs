@@ -49,8 +49,8 @@ internal sealed class JobQueueScenario : IDisposable
         Job[]? left = Parse<Job[]>(await queue.SendAsync(HttpMethod.Get, queue._nodes[1], "/jobs"));
         Assert.That(left!.Select(job => job.Id), Is.EqualTo(new long[] { 2, 3, 4 }));
 
-        await Eventually.HoldsAsync(
-            async () => await queue.SendAsync(HttpMethod.Get, queue._nodes[0], "/health") == "Healthy", "a node is healthy");
+        await Eventually.ReadsAsync(
+            queue.ReadHealthAsync, static health => health == "Degraded Healthy Healthy", "only the new leader reports the dead voter");
         Assert.That(await queue.SendAsync(HttpMethod.Get, queue._nodes[0], "/metrics"), Does.Contain("raft_log_commit_index"));
         await queue.WorkFromOutsideAsync(program, leader.ApiAddress);
     }
@@ -77,6 +77,9 @@ internal sealed class JobQueueScenario : IDisposable
         await PostAsync(_nodes[1], "/jobs?text=watched");
         await Eventually.Holds(() => worker.Text.Contains("Job 5: watched", StringComparison.Ordinal), "the worker gets the new job");
     }
+
+    private async Task<string> ReadHealthAsync() =>
+        string.Join(' ', (await Task.WhenAll(_nodes.Select(node => SendAsync(HttpMethod.Get, node, "/health")))).Order());
 
     private async Task<Job?> PostAsync(SampleProcess node, string path)
     {
