@@ -100,6 +100,7 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
     {
         round.IsOverdue = _waitedTicks > AnswerElections * electionTicks;
         round.Reports[core.Id] = own.Report;
+        round.FindUnordered(own.Unordered);
         bool isNew = round.Decide(core.Configuration, own.Format);
         if (isNew)
         {

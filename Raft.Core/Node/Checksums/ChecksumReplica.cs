@@ -37,6 +37,8 @@ internal sealed partial class ChecksumReplica(
     /// <summary>A majority has contradicted the state that this replica served. It is stored, unlike a refusal at the start.</summary>
     public required bool IsDiverged { get; set; }
 
+    public UnorderedMembers Unordered => probe.Unordered;
+
     public bool ExchangesReports => guard is not null;
 
     public ReplicaReport Report
@@ -45,7 +47,8 @@ internal sealed partial class ChecksumReplica(
         {
             (ReplicaStanding standing, ulong evidence) = guard switch
             {
-                { Refusal: not null } => (ReplicaStanding.Refused, guard.Replay.Difference is null ? 0 : guard.Replay.Evidence),
+                { Replay.Difference: not null } => (ReplicaStanding.Refused, guard.Replay.Evidence),
+                { Objection: not null } => (ReplicaStanding.Refused, 0UL),
                 { IsAdmitted: false } => (ReplicaStanding.Starting, guard.Doubt is null ? guard.Replay.Evidence : 0),
                 _ => (IsDisputed ? ReplicaStanding.Disputed : ReplicaStanding.Serving, IsDiverged ? 0 : ReplicaReport.Conclusive),
             };
@@ -149,6 +152,10 @@ internal sealed partial class ChecksumReplica(
         }
 
         IsDisputed = isDisputed;
+        if (Report is { Standing: not ReplicaStanding.Refused } report)
+        {
+            Unordered.Learn(round.Own, round.Majority, report.IsServing);
+        }
 
         // A replica that has not served yet is refused instead, which leaves no trace for its previous version.
         if (round.Own?.Matches(round.Majority) is not { } matches || IsDiverged != matches || (!matches && guard?.IsAdmitted == false))

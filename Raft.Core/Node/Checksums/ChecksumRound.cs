@@ -38,6 +38,22 @@ internal sealed class ChecksumRound(ulong term, ulong number, ulong index)
     /// <summary>The majority's checksum, if the verdict is <see cref="ChecksumVerdict.Agreed"/>.</summary>
     public StateChecksum? Majority { get; set; }
 
+    /// <summary>Looks for lists without a fixed order. A refused replica may owe its order to a faulty update.</summary>
+    public void FindUnordered(UnorderedMembers known)
+    {
+        ReplicaReport[] reports = [.. Reports.Values.Where(static report => report.Standing != ReplicaStanding.Refused)];
+        for (int i = 0; i < reports.Length; i++)
+        {
+            foreach (ReplicaReport other in reports.AsSpan(0, i))
+            {
+                known.Learn(reports[i].Checksum, other.Checksum, reports[i].IsServing && other.IsServing);
+            }
+        }
+
+        Array.ForEach(reports, report => known.Share(report.Checksum));
+        known.Share(Majority);
+    }
+
     /// <summary>Finds the verdict. Returns true if it has changed.</summary>
     /// <param name="members">The configuration in force.</param>
     /// <param name="format">The leader's format, which is the only one that older members understand.</param>

@@ -102,7 +102,7 @@ internal sealed partial class RestartCheck(
             (false, _) => new(RulingKind.Opposed, round.Majority),
 
             // A replica that is slower than the comparisons answers too late for a ruling, so the majority's checksum must suffice.
-            (_, { Kind: RulingKind.Open }) when round.Majority is not null && state.Doubt is null => new(RulingKind.Unopposed),
+            (_, { Kind: RulingKind.Open }) when round.Majority is not null && !state.NeedsConfirmation => new(RulingKind.Unopposed),
             (_, { } given) => given,
             (true, _) => new(RulingKind.Confirmed),
             _ => round.Verdict == ChecksumVerdict.Open ? Ruling.Open : new(RulingKind.Unopposed),
@@ -113,7 +113,7 @@ internal sealed partial class RestartCheck(
                 ? $"at index {round.Index}, it differs from the other replicas ({own.DescribeDifference(expected)})"
                 : $"at index {round.Index}, it has the same state as a replica that has not reproduced its own";
         }
-        else if (ruling.Kind == RulingKind.Unopposed && state.Doubt is not null && (_firstUnopposed ??= round) == round)
+        else if (ruling.Kind == RulingKind.Unopposed && state.NeedsConfirmation && (_firstUnopposed ??= round) == round)
         {
             // The replicas that this comparison has admitted may clear the doubt in the next one.
             request();

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Raft.Core.StateMachine;
 using Raft.Core.StateMachine.Members;
 
@@ -17,11 +18,21 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
     /// <summary>The length of a typed state's JSON.</summary>
     public long Size { get; init; }
 
+    /// <summary>The <see cref="ProgramIdentity"/> of what computed it.</summary>
+    public ulong Program { get; init; }
+
+    /// <summary>The paths of the <see cref="UnorderedMembers"/>, which adds those that it finds later.</summary>
+    public ImmutableHashSet<string> Unordered { get; set; } = [];
+
     public static bool IsTyped(ulong format) => (format & JsonChecksum.Format) != 0;
 
     public static StateChecksum? Read(BinaryReader reader) =>
         reader.ReadBoolean()
             ? new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadBoolean() ? MemberChecksum.Read(reader) : null)
+            {
+                Program = reader.ReadUInt64(),
+                Unordered = [.. ReadPaths(reader)],
+            }
             : null;
 
     public static void Write(BinaryWriter writer, StateChecksum? checksum)
@@ -33,19 +44,43 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
             writer.Write(checksum.Value);
             writer.Write(checksum.Members is not null);
             checksum.Members?.Write(writer);
+            writer.Write(checksum.Program);
+            if (!checksum.Unordered.IsEmpty)
+            {
+                checksum.Unordered.Order(StringComparer.Ordinal).ToList().ForEach(writer.Write);
+            }
+
+            writer.Write("");
         }
     }
 
     /// <summary>Whether two states are equal; <c>null</c> if the checksums cannot tell.</summary>
     public bool? Matches(StateChecksum? other) =>
         other is null ? null
-        : Members is not null && other.Members is not null ? !Members.FindDifferences(other.Members).Any()
+        : Members is not null && other.Members is not null ? !FindDifferences(other).Any()
         : Value == other.Value ? true
         : Format == other.Format || (HasNoNewMembers && IsTyped(other.Format) && Format > other.Format) ? false
         : null;
 
+    /// <summary>Whether two typed states differ at most in the order of lists.</summary>
+    public bool HasValuesOf(StateChecksum other) => other.Members is not null && Members?.FindDifferences(other.Members).Any() == false;
+
     public string DescribeDifference(StateChecksum expected) =>
         Members is not null && expected.Members is not null
-            ? string.Join("; ", Members.FindDifferences(expected.Members).Take(MaxNamed))
+            ? string.Join("; ", FindDifferences(expected).Take(MaxNamed))
             : $"its checksum is {Value:x16} instead of {expected.Value:x16}";
+
+    private static IEnumerable<string> ReadPaths(BinaryReader reader)
+    {
+        while (reader.ReadString() is [_, ..] path)
+        {
+            yield return path;
+        }
+    }
+
+    private IEnumerable<string> FindDifferences(StateChecksum expected)
+    {
+        IEnumerable<string> reordered = Members!.FindReordered(expected.Members!).Except(Unordered).Except(expected.Unordered);
+        return Members.FindDifferences(expected.Members!).Concat(reordered.Select(static path => $"{path} has another order"));
+    }
 }

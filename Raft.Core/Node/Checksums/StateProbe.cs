@@ -11,13 +11,21 @@ internal sealed partial class StateProbe
     private readonly IStateChecksum _machine;
     private readonly NodeScheduler _scheduler;
     private readonly ILogger _logger;
+    private readonly ulong _code;
 
     public StateProbe(IStateChecksum machine, int version, NodeScheduler scheduler, ILogger logger)
     {
         (_machine, _scheduler, _logger) = (machine, scheduler, logger);
         Typed = (machine as IImmutableState)?.CreateChecksums();
         Format = (ushort)(version - 1) | (Typed is null ? 0 : JsonChecksum.Format);
+        _code = ProgramIdentity.OfCode(machine, version);
+        (ConfiguredProgram, Unordered) = (ProgramIdentity.WithSettings(_code, machine), new(logger));
     }
+
+    /// <summary>The <see cref="ProgramIdentity"/> with this node's settings.</summary>
+    public ulong ConfiguredProgram { get; }
+
+    public UnorderedMembers Unordered { get; }
 
     /// <inheritdoc cref="StateChecksum.Format"/>
     public ulong Format { get; }
@@ -44,7 +52,11 @@ internal sealed partial class StateProbe
                 await _scheduler.SwitchTo(NodeWork.Snapshot);
             }
 
-            return Typed.Compute(state, Format, stop);
+            return Typed.Compute(state, Format, stop) with
+            {
+                Program = _code,
+                Unordered = Unordered.Paths,
+            };
         }
         catch (Exception error) when (error is not OperationCanceledException || !stop.IsCancellationRequested)
         {

@@ -1,23 +1,27 @@
+using Microsoft.Extensions.Logging;
 using Raft.Core.Node.Checksums;
 using Raft.Core.StateMachine.Members;
 
 namespace Raft.Core.Node.Restarts;
 
 /// <summary>Compares the replay after a start with the stored record. Used by the apply loop; the results are thread-safe.</summary>
-internal sealed class ReplayCheck
+internal sealed partial class ReplayCheck
 {
     private readonly StateRecord _expected;
     private readonly StateProbe _probe;
+    private readonly ILogger _logger;
     private ReplyHasher _replies;
-    private (string Text, ulong Evidence)? _found;
+    private volatile Finding? _found;
     private volatile bool _isComplete;
     private ulong _evidence;
 
     /// <param name="expected">The check removes each part that it has compared.</param>
     /// <param name="probe">Computes the checksums.</param>
-    public ReplayCheck(StateRecord expected, StateProbe probe)
+    /// <param name="logger">The node's logger.</param>
+    public ReplayCheck(StateRecord expected, StateProbe probe, ILogger logger)
     {
-        (_expected, _probe, _replies) = (expected, probe, new(probe));
+        (_expected, _probe, _replies, _logger) = (expected, probe, new(probe), logger);
+        probe.Unordered.Share(expected.State?.Checksum);
         OnRestored(0);
     }
 
@@ -29,11 +33,24 @@ internal sealed class ReplayCheck
     /// <summary>What the replay has not reproduced.</summary>
     public string? Difference => _isComplete ? _found?.Text : null;
 
+    /// <summary>The state has other values. Other replies or another order may only show that they depend on the process.</summary>
+    public bool IsConclusive => _found?.IsConclusive == true;
+
     /// <inheritdoc cref="ReplicaReport.Evidence"/>
     public ulong Evidence => Volatile.Read(ref _evidence);
 
     /// <summary>The members of the recorded state, until it has been compared or skipped.</summary>
     public MemberChecksum? ExpectedMembers => _expected.State?.Checksum.Members;
+
+    /// <summary>Drops a difference that is not conclusive, because a serving replica has the same state. Thread-safe.</summary>
+    public void OnConfirmed()
+    {
+        if (Difference is { } text && !IsConclusive)
+        {
+            LogTolerated("a serving replica has the same state", text);
+            _found = null;
+        }
+    }
 
     public void OnRestored(ulong index)
     {
@@ -60,13 +77,7 @@ internal sealed class ReplayCheck
     {
         if (EndsRange(index))
         {
-            if (_replies.Contradicts(_expected.Replies[0].Checksum))
-            {
-                string text =
-                    $"a command from index {_expected.Replies[0].After + 1} to {index} has another result than before the restart";
-                _found ??= (text, EvidenceOf(index, isState: false));
-            }
-
+            CompareReplies(_expected.Replies[0]);
             _expected.Replies.RemoveAt(0);
             _replies = new(_probe);
         }
@@ -75,14 +86,16 @@ internal sealed class ReplayCheck
         {
             _expected.State = null;
             StateChecksum? actual = await _probe.ComputeAsync(index, inBackground: false, stop).ConfigureAwait(false);
+            _probe.Unordered.Learn(actual, expected, areServed: false);
 
             // Earlier replies matter only if the states cannot be compared.
             _found = actual?.Matches(expected) switch
             {
                 true => null,
-                false => (
+                false => new Finding(
                     $"at index {index}, it differs from its state before the restart ({actual.DescribeDifference(expected)})",
-                    EvidenceOf(index, isState: true)
+                    EvidenceOf(index, isState: true),
+                    IsConclusive: !actual.HasValuesOf(expected)
                 ),
                 null => _found,
             };
@@ -96,14 +109,33 @@ internal sealed class ReplayCheck
 
     private bool EndsRange(ulong index) => _expected.Replies is [var range, ..] && range.UpTo == index;
 
-    private void CompleteIfDone()
+    private void CompareReplies((ulong After, ulong UpTo, StateChecksum Checksum) expected)
     {
-        if (_expected is not { State: null, Replies: [] })
+        if (string.Join(", ", _replies.FindDifferences(expected.Checksum)) is not [_, ..] members)
         {
             return;
         }
 
-        if (_found is var (text, evidence))
+        string text =
+            $"a command from index {expected.After + 1} to {expected.UpTo} has another result than before the restart ({members})";
+        if (expected.Checksum.Program == _probe.ConfiguredProgram && !_replies.HasOtherFailures(expected.Checksum))
+        {
+            LogTolerated("the program is unchanged", text);
+        }
+        else
+        {
+            _found ??= new(text, EvidenceOf(expected.UpTo, isState: false), IsConclusive: false);
+        }
+    }
+
+    private void CompleteIfDone()
+    {
+        if (_isComplete || _expected is not { State: null, Replies: [] })
+        {
+            return;
+        }
+
+        if (_found is var (text, evidence, _))
         {
             OnAccepted?.Invoke(text);
             Volatile.Write(ref _evidence, OnAccepted is null ? evidence : 0);
@@ -112,4 +144,12 @@ internal sealed class ReplayCheck
 
         _isComplete = true;
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "This replica tolerates a difference, because {Reason}: {Difference}. Check that Apply is deterministic"
+    )]
+    private partial void LogTolerated(string reason, string difference);
+
+    private sealed record Finding(string Text, ulong Evidence, bool IsConclusive);
 }

@@ -17,7 +17,7 @@ internal sealed class ReplyHasher(StateProbe probe)
     private ulong _sum;
 
     /// <summary>Its members change with later replies.</summary>
-    public StateChecksum Checksum => new(probe.Format, _sum, _members?.Root);
+    public StateChecksum Checksum => new(probe.Format, _sum, _members?.Root) { Program = probe.ConfiguredProgram };
 
     public void Add(ulong index, ReadOnlySpan<byte> reply)
     {
@@ -37,10 +37,14 @@ internal sealed class ReplyHasher(StateProbe probe)
         _sum += Mix(hash);
     }
 
-    /// <summary>The replies of a typed state machine cannot be compared with those of a hand-written one.</summary>
-    public bool Contradicts(StateChecksum expected) =>
-        (_members is null) == (expected.Members is null)
-        && (_sum != expected.Value || _members?.Root.HasValuesOf(expected.Members!) == false);
+    /// <summary>Whether other commands of a typed state machine have failed.</summary>
+    public bool HasOtherFailures(StateChecksum expected) => _members is not null && expected.Members is not null && _sum != expected.Value;
+
+    /// <summary>Names what differs. The replies of a typed state machine cannot be compared with those of a hand-written one.</summary>
+    public IEnumerable<string> FindDifferences(StateChecksum expected) =>
+        (_members is null) != (expected.Members is null) ? []
+        : _sum != expected.Value ? ["Reply"]
+        : _members?.Root.FindOtherReplies(expected.Members!) ?? [];
 
     /// <summary>Of a failed command, only the failure counts, because its message may change with the runtime.</summary>
     private static bool TryAddJson(MemberHasher members, ulong index, ReadOnlySpan<byte> reply)

@@ -39,7 +39,7 @@ internal sealed partial class StateGuard
         // The record of a diverged replica describes a wrong state.
         RecoveredState stored = isDiverged ? RecoveredState.Empty : storage.Recovered;
         Recorder = new StateRecorder(StateRecord.Of(stored), probe, storage);
-        Replay = new ReplayCheck(StateRecord.Of(stored), probe) { OnAccepted = acceptsChange ? Accept : null };
+        Replay = new ReplayCheck(StateRecord.Of(stored), probe, logger) { OnAccepted = acceptsChange ? Accept : null };
     }
 
     public required bool HasSessions { get; init; }
@@ -58,8 +58,11 @@ internal sealed partial class StateGuard
 
     public SnapshotDoubt? Doubt => _doubt is var doubt && !ReferenceEquals(doubt, _clearedDoubt) ? doubt : null;
 
+    /// <summary>Only a serving replica with the same state can admit this one.</summary>
+    public bool NeedsConfirmation => Doubt is not null || Replay.Difference is not null;
+
     /// <summary>Why the replica must not serve.</summary>
-    public string? Refusal => Replay.Difference ?? Objection;
+    public string? Refusal => Replay.IsConclusive || IsLeaderless || Objection is not null ? Replay.Difference ?? Objection : null;
 
     /// <summary>A refusal that ends if a serving replica confirms the state.</summary>
     public string? Objection
@@ -89,6 +92,17 @@ internal sealed partial class StateGuard
     /// <param name="isConfirmed">A serving replica has the same state.</param>
     public void Admit(ulong index, bool isConfirmed)
     {
+        if (isConfirmed)
+        {
+            Replay.OnConfirmed();
+        }
+
+        if (Replay.Difference is { } difference)
+        {
+            Objection = difference;
+            return;
+        }
+
         if (Doubt is { } doubt && doubt.Index <= index)
         {
             if (!isConfirmed && !AcceptsChange)

@@ -20,6 +20,7 @@ internal sealed class StateRecorder(StateRecord record, StateProbe probe, IRaftS
     private (ReplyHasher Hasher, ulong After)? _range;
     private ulong _lastReply = record.Last.Index;
     private ulong _measuredAt;
+    private int _unorderedCount;
     private bool _hasChanged;
 
     public ChecksumBudget Budget { get; } = new();
@@ -27,8 +28,8 @@ internal sealed class StateRecorder(StateRecord record, StateProbe probe, IRaftS
     /// <summary>The index at which the last checksum was begun. Thread-safe.</summary>
     public ulong MeasuredAt => Volatile.Read(ref _measuredAt);
 
-    /// <summary>A checksum waits for <see cref="Collect"/>. Thread-safe.</summary>
-    public bool HasNews => !_measured.IsEmpty;
+    /// <summary>A checksum or an unordered member waits for <see cref="Collect"/>. Thread-safe.</summary>
+    public bool HasNews => !_measured.IsEmpty || probe.Unordered.Paths.Count != Volatile.Read(ref _unorderedCount);
 
     public ulong StateIndex => record.State?.Index ?? 0;
 
@@ -91,7 +92,14 @@ internal sealed class StateRecorder(StateRecord record, StateProbe probe, IRaftS
             if (state.Index > StateIndex || (state.Index == StateIndex && IsNew(state.Checksum)))
             {
                 (record.State, _hasChanged) = (state, true);
+                probe.Unordered.Share(state.Checksum);
             }
+        }
+
+        if (probe.Unordered.Paths.Count is var count && count != _unorderedCount)
+        {
+            (_unorderedCount, _hasChanged) = (count, true);
+            probe.Unordered.Share(record.State?.Checksum);
         }
 
         // A hand-written checksum may change with the version, so the replies that it covers are still needed.
@@ -119,7 +127,8 @@ internal sealed class StateRecorder(StateRecord record, StateProbe probe, IRaftS
     }
 
     private bool IsNew(StateChecksum checksum) =>
-        (checksum.Format, checksum.Value) != (record.State?.Checksum.Format, record.State?.Checksum.Value);
+        record.State is not var (_, known)
+        || (checksum.Format, checksum.Value, checksum.Program) != (known.Format, known.Value, known.Program);
 
     private void UpdateRange()
     {

@@ -96,19 +96,20 @@ internal sealed class MemberChecksum
         }
     }
 
-    /// <summary>How this state differs from the expected one; empty if they are equal.</summary>
+    /// <summary>How this state differs from the expected one, apart from the order of lists.</summary>
     public IEnumerable<string> FindDifferences(MemberChecksum expected)
     {
         IEnumerable<string> found = FindDifferences(expected, "State");
         return Whole != expected.Whole && HasMembersOf(expected) ? found.DefaultIfEmpty("State has other items") : found;
     }
 
+    /// <summary>The common members that have the same values in another order.</summary>
+    public IEnumerable<string> FindReordered(MemberChecksum expected) =>
+        FindCommon(expected, "State", static (a, b) => a.Order != b.Order && (a.Values, a.Positions) == (b.Values, b.Positions));
+
     /// <summary>Compares the common members in any order. That suits replies, which may gain members or list a dictionary.</summary>
-    public bool HasValuesOf(MemberChecksum expected) =>
-        IsUnknown
-        || (
-            Values == expected.Values && expected.Members.All(pair => Members.GetValueOrDefault(pair.Key)?.HasValuesOf(pair.Value) != false)
-        );
+    public IEnumerable<string> FindOtherReplies(MemberChecksum expected) =>
+        FindCommon(expected, "Reply", static (a, b) => a.Values != b.Values);
 
     /// <summary>The unknown members that hold data, or that seem to have been renamed.</summary>
     /// <param name="earlier">An earlier checksum by the JSON's writer, which shows what it computed or only initialized.</param>
@@ -126,6 +127,14 @@ internal sealed class MemberChecksum
 
     private bool HoldsData(bool mayBeRenamed) => Content == MemberContent.Data || (Content == MemberContent.Constant && mayBeRenamed);
 
+    private IEnumerable<string> FindCommon(MemberChecksum expected, string path, Func<MemberChecksum, MemberChecksum, bool> differs)
+    {
+        IEnumerable<string> inner = Members
+            .Where(pair => !pair.Value.IsUnknown && expected.Members.ContainsKey(pair.Key))
+            .SelectMany(pair => pair.Value.FindCommon(expected.Members[pair.Key], $"{path}.{pair.Key}", differs));
+        return differs(this, expected) ? inner.Prepend(path) : inner;
+    }
+
     private bool HasMembersOf(MemberChecksum other) =>
         Members.Count == other.Members.Count
         && Members.All(pair => other.Members.GetValueOrDefault(pair.Key)?.HasMembersOf(pair.Value) == true);
@@ -137,10 +146,6 @@ internal sealed class MemberChecksum
         if (Values != expected.Values)
         {
             yield return $"{path} has other values";
-        }
-        else if (Order != expected.Order && Positions == expected.Positions)
-        {
-            yield return $"{path} has another order";
         }
 
         foreach (string name in missing.Where(name => expected.Members[name].HoldsData(added.Length > 0)))
