@@ -27,7 +27,7 @@ public sealed partial class RaftNode
     {
         if ((_observed = IStateMachineWrapper.Find<IObservedStateMachine>(stateMachine)) is not null)
         {
-            new StateMachineObserver(_metrics, () => _guard?.IsTrusted != false, FindWaitError, _time, _logger).AttachTo(_observed);
+            _observed.Attach(new StateMachineObserver(_metrics, () => _guard?.IsTrusted != false, FindWaitError, _time, _logger));
         }
     }
 

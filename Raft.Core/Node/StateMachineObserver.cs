@@ -21,13 +21,7 @@ internal sealed partial class StateMachineObserver(
 
     public bool IsStateTrusted => isStateTrusted();
 
-    public void AttachTo(IObservedStateMachine machine)
-    {
-        foreach (ShapeProblem problem in machine.Attach(this))
-        {
-            LogProblem(logger, problem.PreventsRestore ? LogLevel.Error : LogLevel.Warning, problem);
-        }
-    }
+    public void OnProblem(ShapeProblem problem) => LogProblem(logger, problem.PreventsRestore ? LogLevel.Error : LogLevel.Warning, problem);
 
     public void OnApplied(ulong index, Exception? failure)
     {

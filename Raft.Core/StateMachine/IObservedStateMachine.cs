@@ -1,13 +1,10 @@
-using Raft.Core.StateMachine.Shapes;
-
 namespace Raft.Core.StateMachine;
 
 /// <summary>A state machine that catches its own exceptions and has waiting readers, and so needs a link to what runs it.</summary>
 internal interface IObservedStateMachine
 {
     /// <summary>Call it before the first command or restore.</summary>
-    /// <returns>The unsupported members of the state.</returns>
-    IReadOnlyList<ShapeProblem> Attach(IStateMachineObserver observer);
+    void Attach(IStateMachineObserver observer);
 
     /// <summary>Makes all waiting readers call <see cref="IStateMachineObserver.FindWaitError"/> again. Thread-safe.</summary>
     void WakeReaders();

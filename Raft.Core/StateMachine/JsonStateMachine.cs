@@ -28,6 +28,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     private readonly JsonTypeInfo<TCommand> _strictCommand;
     private readonly JsonTypeInfo<TCommand> _lenientCommand;
     private readonly StateShape _shape;
+    private readonly SnapshotReader _reader;
     private volatile TState _state;
     private volatile IStateMachineObserver? _observer;
     private TaskCompletionSource? _changed;
@@ -52,6 +53,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
         strict.MakeReadOnly();
         _stateType = (JsonTypeInfo<TState>)lenient.GetTypeInfo(typeof(TState));
         _shape = StateShape.Of(_stateType);
+        _reader = new(initial, _stateType, problem => _observer?.OnProblem(problem));
         _lenientCommand = (JsonTypeInfo<TCommand>)lenient.GetTypeInfo(typeof(TCommand));
         _strictCommand = (JsonTypeInfo<TCommand>)strict.GetTypeInfo(typeof(TCommand));
     }
@@ -137,10 +139,10 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     }
 
     /// <inheritdoc/>
-    public IStateMachineSnapshot Capture() => new VerifiedSnapshot(_state, _stateType);
+    public IStateMachineSnapshot Capture() => new VerifiedSnapshot(_state, _reader);
 
     /// <inheritdoc/>
-    public void Restore(Stream content) => Publish(JsonSerializer.Deserialize(content, _stateType));
+    public void Restore(Stream content) => Publish((TState?)_reader.Read(content));
 
     /// <inheritdoc/>
     public ValueTask<ulong> ComputeChecksumAsync(CancellationToken cancellationToken) => new(ChecksumOf(_state, cancellationToken));
@@ -159,10 +161,10 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
         new(() => _state, _stateType, _stateType.Options.GetTypeInfo(typeof(TReply))) { IsMutable = _shape.IsMutable };
 
     /// <inheritdoc/>
-    IReadOnlyList<ShapeProblem> IObservedStateMachine.Attach(IStateMachineObserver observer)
+    void IObservedStateMachine.Attach(IStateMachineObserver observer)
     {
         _observer = observer;
-        return VerifiedSnapshot.FindProblems(_state, _stateType);
+        VerifiedSnapshot.FindProblems(_state, _reader).ForEach(observer.OnProblem);
     }
 
     /// <inheritdoc/>

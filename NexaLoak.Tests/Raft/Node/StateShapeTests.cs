@@ -86,23 +86,20 @@ internal sealed partial class StateShapeTests
             [Box(Pairs.ToImmutableDictionary(static pair => Box(pair.Key))), "Holder.Value has keys of type Holder"],
             [Box<Unnamed>(new Subtype(1)), "Holder.Value "],
             [Box(new Basket { Total = 1 }), "Holder.Value uses Basket"],
-            [Box(Pairs.Clear().WithComparers(StringComparer.OrdinalIgnoreCase)), "Holder.Value loses its comparer"],
-            [Box(new HashSet<string>(StringComparer.OrdinalIgnoreCase)), "Holder.Value loses its comparer"],
-            [Box(ImmutableSortedSet.Create<int>(Comparer<int>.Create(static (a, b) => b - a))), "Holder.Value loses its comparer"],
             [Box(ImmutableList.Create(new Skipped { Limit = 0 })), "Skipped.Limit is restored with another value"],
         ];
 
     [TestCaseSource(nameof(Supported))]
     public void A_supported_state_has_no_problem(object state)
     {
-        Assert.That(VerifiedSnapshot.FindProblems(state, TypeOf(state)), Is.Empty);
+        Assert.That(VerifiedSnapshot.FindProblems(state, ReaderOf(state)), Is.Empty);
         Assert.That(Save(state), Is.EqualTo(JsonSerializer.SerializeToUtf8Bytes(state, TypeOf(state))));
     }
 
     [TestCaseSource(nameof(Mutable))]
     public void A_mutable_member_is_named_and_saved(object state, string text)
     {
-        Assert.That($"{VerifiedSnapshot.FindProblems(state, TypeOf(state)).Single()}", Does.Contain("mutable").And.Contain(text));
+        Assert.That($"{VerifiedSnapshot.FindProblems(state, ReaderOf(state)).Single()}", Does.Contain("mutable").And.Contain(text));
         Assert.That(Save(state), Is.EqualTo(JsonSerializer.SerializeToUtf8Bytes(state, TypeOf(state))));
     }
 
@@ -110,7 +107,7 @@ internal sealed partial class StateShapeTests
     public void An_unrestorable_member_is_named_and_fails_the_snapshot(object state, string text)
     {
         Assert.That(
-            VerifiedSnapshot.FindProblems(state, TypeOf(state)).Single(static problem => problem.PreventsRestore).Text,
+            VerifiedSnapshot.FindProblems(state, ReaderOf(state)).Single(static problem => problem.PreventsRestore).Text,
             Does.Contain(text)
         );
         Assert.That(() => Save(state), Throws.TypeOf<NotSupportedException>().With.Message.Contains(text));
@@ -127,7 +124,7 @@ internal sealed partial class StateShapeTests
             Is.EquivalentTo([("Mixed.Set", true), ("Mixed.Hidden", true), ("Settable.Count", false), ("Mixed.Misnamed", true)])
         );
         var state = new Mixed(new Fork(new Leaf(1) { Name = "a" }, null), (1, 2), new(["a"]), new(), null, null, null, null);
-        using var snapshot = new VerifiedSnapshot(state, json.GetTypeInfo(typeof(Mixed)));
+        using var snapshot = new VerifiedSnapshot(state, ReaderOf(state, json.GetTypeInfo(typeof(Mixed))));
         Assert.That(() => snapshot.WriteTo(Stream.Null, CancellationToken.None), Throws.Nothing);
     }
 
@@ -135,10 +132,13 @@ internal sealed partial class StateShapeTests
 
     private static JsonTypeInfo TypeOf(object state) => JsonContract.Harden(JsonSerializerOptions.Default).GetTypeInfo(state.GetType());
 
+    private static SnapshotReader ReaderOf(object state, JsonTypeInfo? type = null) =>
+        new(state, type ?? TypeOf(state), static problem => Assert.Fail(problem.Text));
+
     private static byte[] Save(object state)
     {
         using var content = new MemoryStream();
-        using var snapshot = new VerifiedSnapshot(state, TypeOf(state));
+        using var snapshot = new VerifiedSnapshot(state, ReaderOf(state));
         snapshot.WriteTo(content, CancellationToken.None);
         return content.ToArray();
     }

@@ -10,15 +10,15 @@ internal static class Comparers
 {
     private static readonly ConcurrentDictionary<Type, PropertyInfo?> Properties = [];
 
-    /// <summary>The comparer's type, or <c>null</c> if it treats the same keys as equal as the default does.</summary>
-    public static Type? FindCustom(object collection) =>
-        Of(collection) is { } comparer && comparer != StringComparer.Ordinal && !IsDefault(comparer.GetType()) ? comparer.GetType() : null;
+    /// <summary>The comparer, or <c>null</c> if it acts like the default.</summary>
+    public static object? FindCustom(object collection) =>
+        Of(collection) is { } comparer && (comparer == StringComparer.Ordinal ? SortsByCulture(collection) : !IsDefault(comparer.GetType()))
+            ? comparer
+            : null;
 
-    /// <summary>Whether a collection sorts strings ordinally, while the default sorts them by culture.</summary>
-    public static bool SortsOrdinally(object collection) =>
-        Of(collection) == StringComparer.Ordinal
-        && SupportedTypes.IsOrdered(collection.GetType())
-        && Comparer<string>.Default.Compare("a", "B") < 0;
+    /// <summary>Whether the default comparer of such a collection would sort strings by culture.</summary>
+    private static bool SortsByCulture(object collection) =>
+        collection.GetType().Name.Contains("Sorted", StringComparison.Ordinal) && Comparer<string>.Default.Compare("a", "B") < 0;
 
     private static bool IsDefault(Type comparer) =>
         comparer is { Namespace: "System.Collections.Generic", Name: not ("ComparisonComparer`1" or "DelegateEqualityComparer`1") };

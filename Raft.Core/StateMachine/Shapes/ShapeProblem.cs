@@ -1,12 +1,14 @@
 namespace Raft.Core.StateMachine.Shapes;
 
 /// <summary>A member of a typed state that is outside the supported shapes.</summary>
-/// <param name="PreventsRestore">Whether a snapshot cannot restore it. Otherwise it is only mutable.</param>
+/// <param name="PreventsRestore">Whether snapshots fail because of it. Otherwise it is only a warning.</param>
 /// <param name="Text">Sentences that name the member and its replacement.</param>
 internal sealed record ShapeProblem(bool PreventsRestore, string Text)
 {
+    public bool IsAboutComparer { get; init; }
+
     public override string ToString() =>
-        PreventsRestore
-            ? $"A snapshot cannot restore the state. {Text} Until then, such snapshots fail, and the log is retained."
-            : $"The state is mutable. {Text} Until then, a failed command or a reader can change the state.";
+        PreventsRestore ? $"A snapshot cannot restore the state. {Text} Until then, such snapshots fail, and the log is retained."
+        : IsAboutComparer ? $"{Text} Until then, a restarted node may compare its keys differently from the other nodes."
+        : $"The state is mutable. {Text} Until then, a failed command or a reader can change the state.";
 }

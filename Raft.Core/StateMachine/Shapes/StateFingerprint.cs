@@ -14,17 +14,26 @@ internal sealed class StateFingerprint
 {
     private readonly Dictionary<(string Name, Type Type), Member> _members = [];
     private readonly JsonSerializerOptions _json;
-    private readonly bool _isInitial;
     private readonly CancellationToken _cancellation;
 
-    /// <summary>An initial state has too few items to show that an order is lost, so its comparers are held to more.</summary>
-    public StateFingerprint(object? state, JsonTypeInfo type, bool isInitial, CancellationToken cancellationToken)
+    public StateFingerprint(object? state, JsonTypeInfo type, CancellationToken cancellationToken)
     {
-        (_json, _isInitial, _cancellation) = (type.Options, isInitial, cancellationToken);
+        (_json, _cancellation) = (type.Options, cancellationToken);
 
         // With a reference handler, the state may have cycles.
         Add(_json.ReferenceHandler is null ? state : null, GetMember(StateShape.Root, type.Type, depth: 0));
     }
+
+    /// <summary>The members whose collections all have the same custom comparer, each with one of those collections.</summary>
+    public Dictionary<(string Name, Type Type), object> FindCustomCollections() =>
+        _members
+            .Where(static pair => pair.Value is { First.Comparer: not null, HasMixedComparers: false })
+            .ToDictionary(static pair => pair.Key, static pair => pair.Value.First!.Value.Collection);
+
+    public IEnumerable<string> FindChangedComparers(StateFingerprint restored) =>
+        from pair in _members
+        where restored._members.TryGetValue(pair.Key, out Member? other) && other.ComparerSum != pair.Value.ComparerSum
+        select pair.Value.Name;
 
     /// <summary>Describes the innermost member that differs; <c>null</c> if none does.</summary>
     public string? FindDifference(StateFingerprint restored)
@@ -32,11 +41,6 @@ internal sealed class StateFingerprint
         foreach (((string, Type) key, Member member) in _members.OrderByDescending(static pair => pair.Value.Depth))
         {
             Member? other = restored._members.GetValueOrDefault(key);
-            if (other is not null && member.ComparerSum != other.ComparerSum)
-            {
-                return $"{member.Name} loses its comparer. Normalize the keys instead, or set the comparer in its owner's constructor.";
-            }
-
             if (other is not null && member.Sum != other.Sum)
             {
                 return $"{member.Name} is restored with another value, type or order. Check its constructor, comparer and JSON attributes.";
@@ -144,8 +148,9 @@ internal sealed class StateFingerprint
 
         if (member.IsKeyed)
         {
-            member.ComparerSum +=
-                _isInitial && Comparers.SortsOrdinally(collection) ? 1 : Comparers.FindCustom(collection)?.GetHashCode() ?? 0;
+            object? comparer = Comparers.FindCustom(collection);
+            member.ComparerSum += comparer?.GetType().GetHashCode() ?? 0;
+            member.HasMixedComparers |= !Equals(comparer, (member.First ??= (collection, comparer)).Comparer);
         }
 
         member.Item ??= GetMember(member.Name, member.Info.ElementType!, member.Depth + 1);
@@ -190,6 +195,10 @@ internal sealed class StateFingerprint
         public ulong Sum { get; set; }
 
         public long ComparerSum { get; set; }
+
+        public (object Collection, object? Comparer)? First { get; set; }
+
+        public bool HasMixedComparers { get; set; }
 
         private static bool IsPlainScalar(JsonTypeInfo info) =>
             SupportedTypes.IsScalar(info.Type) && !SupportedTypes.HasCustomConverter(info);

@@ -71,9 +71,8 @@ internal static class SupportedTypes
     public static bool IsKeyed(Type type) =>
         IsFromDotNet(type) ? NameHas(type, "Set", "Dictionary", "Sorted", "Hashtable") : type.BaseType is { } parent && IsKeyed(parent);
 
-    /// <summary>Whether equal collections of this type enumerate in the same order.</summary>
-    public static bool IsOrdered(Type type) =>
-        IsFromDotNet(type) && (NameHas(type, "Sorted", "Ordered") || !(IsKeyed(type) || NameHas(type, "Bag")));
+    /// <summary>Whether the order of a collection is data, and does not follow from a comparer.</summary>
+    public static bool IsOrdered(Type type) => IsFromDotNet(type) && (NameHas(type, "Ordered") || !(IsKeyed(type) || NameHas(type, "Bag")));
 
     public static string ReplacementFor(Type type) =>
         type switch

@@ -11,25 +11,25 @@ internal sealed class VerifiedSnapshot : IStateMachineSnapshot
 
     private readonly object _state;
     private readonly JsonTypeInfo _type;
-    private readonly bool _isInitial;
+    private readonly SnapshotReader _reader;
     private readonly (Pipe, StateFingerprint)? _copy;
 
     /// <summary>Captures a state. A mutable one is serialized at once, before the next command changes it.</summary>
-    public VerifiedSnapshot(object state, JsonTypeInfo type, bool isInitial = false)
+    public VerifiedSnapshot(object state, SnapshotReader reader)
     {
-        (_state, _type, _isInitial) = (state, type, isInitial);
-        _copy = StateShape.Of(type).IsMutable ? Serialize(CancellationToken.None) : null;
+        (_state, _type, _reader) = (state, reader.Type, reader);
+        _copy = StateShape.Of(_type).IsMutable ? Serialize(CancellationToken.None) : null;
     }
 
-    /// <summary>The problems of the state's type, and those that only its initial value shows, such as a comparer.</summary>
-    public static List<ShapeProblem> FindProblems(object initial, JsonTypeInfo type)
+    /// <summary>The problems of the state's type, and those that only its initial value shows.</summary>
+    public static List<ShapeProblem> FindProblems(object initial, SnapshotReader reader)
     {
-        List<ShapeProblem> problems = [.. StateShape.Of(type).Problems];
+        List<ShapeProblem> problems = [.. StateShape.Of(reader.Type).Problems];
         try
         {
             if (!problems.Exists(static problem => problem.PreventsRestore))
             {
-                using var snapshot = new VerifiedSnapshot(initial, type, isInitial: true);
+                using var snapshot = new VerifiedSnapshot(initial, reader);
                 snapshot.WriteTo(Stream.Null, CancellationToken.None);
             }
         }
@@ -48,12 +48,15 @@ internal sealed class VerifiedSnapshot : IStateMachineSnapshot
         json.Reader.TryRead(out ReadResult all);
         json.Reader.AdvanceTo(all.Buffer.Start);
         using Stream input = PipeReader.Create(all.Buffer).AsStream();
-        StateFingerprint restored = Explain(() =>
-            new StateFingerprint(JsonSerializer.Deserialize(input, _type), _type, _isInitial, cancellationToken)
-        );
+        StateFingerprint restored = Explain(() => new StateFingerprint(_reader.Read(input), _type, cancellationToken));
         if (original.FindDifference(restored) is { } difference)
         {
             throw new NotSupportedException(difference);
+        }
+
+        foreach (string member in original.FindChangedComparers(restored))
+        {
+            _reader.ReportChangedComparer(member);
         }
 
         foreach (ReadOnlyMemory<byte> segment in all.Buffer)
@@ -71,7 +74,7 @@ internal sealed class VerifiedSnapshot : IStateMachineSnapshot
             var json = new Pipe(new PipeOptions(pauseWriterThreshold: 0, minimumSegmentSize: SegmentBytes));
             using Stream output = json.Writer.AsStream();
             JsonSerializer.Serialize(output, _state, _type);
-            return (json, new StateFingerprint(_state, _type, _isInitial, cancellationToken));
+            return (json, new StateFingerprint(_state, _type, cancellationToken));
         });
 
     private T Explain<T>(Func<T> step)

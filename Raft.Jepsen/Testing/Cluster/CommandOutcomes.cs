@@ -1,4 +1,5 @@
 using Raft.Core.StateMachine;
+using Raft.Core.StateMachine.Shapes;
 
 namespace Raft.Testing.Cluster;
 
@@ -10,10 +11,15 @@ internal sealed class CommandOutcomes : IStateMachineObserver
     private long _failed;
     private bool _hasSucceeded;
 
-    public void Observe(object machine) =>
-        _warnings.UnionWith(
-            IStateMachineWrapper.Find<IObservedStateMachine>(machine)?.Attach(this).Select(static problem => $"{problem}") ?? []
-        );
+    public void Observe(object machine) => IStateMachineWrapper.Find<IObservedStateMachine>(machine)?.Attach(this);
+
+    public void OnProblem(ShapeProblem problem)
+    {
+        lock (_warnings)
+        {
+            _warnings.Add($"{problem}");
+        }
+    }
 
     public void OnApplied(ulong index, Exception? failure)
     {
