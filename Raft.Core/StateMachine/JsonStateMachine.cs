@@ -128,7 +128,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
             _observer?.OnApplied(entry.Index, failure: null);
             return encoded;
         }
-        catch (Exception error) when (!IsLocal(error))
+        catch (Exception error) when (!ProcessErrors.Contains(error))
         {
             _observer?.OnApplied(entry.Index, error);
 
@@ -181,20 +181,6 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     /// <see cref="Version"/> is above 1 and this method is not overridden.
     /// </summary>
     protected virtual int VersionOf(TCommand command) => 1;
-
-    private static bool IsLocal(Exception error) =>
-        error
-            is OutOfMemoryException
-                or InsufficientExecutionStackException
-                or IOException
-                or TimeoutException
-                or OperationCanceledException
-                or ObjectDisposedException
-                or TypeLoadException
-                or TypeInitializationException
-                or MemberAccessException
-                or BadImageFormatException
-        || (error.InnerException is { } cause && IsLocal(cause));
 
     private int ReadVersion(ReadOnlySpan<byte> command, JsonTypeInfo<TCommand> type)
     {

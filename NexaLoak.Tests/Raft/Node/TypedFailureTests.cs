@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -19,6 +20,30 @@ namespace NexaLoak.Tests.Node;
 internal sealed class TypedFailureTests
 {
     private static readonly JsonCommands<int, int> Commands = new();
+
+    private static Exception[] CommandErrors =>
+        [new EndOfStreamException(), new TimeoutException(), new OperationCanceledException(), new UnauthorizedAccessException()];
+
+    private static Exception[] FatalErrors =>
+        [
+            new IOException(),
+            new InsufficientMemoryException(),
+            new RegexMatchTimeoutException(),
+            new ObjectDisposedException("service"),
+            new OperationCanceledException(new CancellationToken(canceled: true)),
+            new TimeoutException("wrapped", new IOException()),
+        ];
+
+    [TestCaseSource(nameof(CommandErrors))]
+    public void A_deterministic_exception_fails_only_the_command(Exception error) =>
+        Assert.That(
+            () => Commands.Decode(new Throwing(error).Apply(EntryOf(0))),
+            Throws.TypeOf<CommandFailedException>().With.Message.StartsWith(error.GetType().Name)
+        );
+
+    [TestCaseSource(nameof(FatalErrors))]
+    public void An_error_of_the_process_is_not_turned_into_a_reply(Exception error) =>
+        Assert.That(() => new Throwing(error).Apply(EntryOf(0)), Throws.Exception.SameAs(error));
 
     [Test]
     [NonParallelizable]
@@ -131,6 +156,11 @@ internal sealed class TypedFailureTests
             Duration = TimeSpan.FromSeconds(3),
             UseChildProcesses = false,
         };
+
+    private sealed class Throwing(Exception error) : JsonStateMachine<string, int, int>("")
+    {
+        protected override (string, int) Apply(string state, int command) => throw error;
+    }
 
     private sealed class Divisors() : JsonStateMachine<ImmutableList<int>, int, int>([])
     {
