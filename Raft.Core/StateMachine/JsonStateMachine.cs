@@ -158,7 +158,11 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
 
     /// <inheritdoc/>
     TypedChecksums IImmutableState.CreateChecksums() =>
-        new(() => _state, _stateType, _stateType.Options.GetTypeInfo(typeof(TReply))) { IsMutable = _shape.IsMutable };
+        new(() => _state, _stateType, _stateType.Options.GetTypeInfo(typeof(TReply)))
+        {
+            IsMutable = _shape.IsMutable,
+            Enums = EnumNumbering.Of(_stateType.Options, typeof(TState), typeof(TCommand), typeof(TReply)),
+        };
 
     /// <inheritdoc/>
     void IObservedStateMachine.Attach(IStateMachineObserver observer)

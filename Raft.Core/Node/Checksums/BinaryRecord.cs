@@ -6,7 +6,7 @@ namespace Raft.Core.Node.Checksums;
 /// <summary>The framing of what replicas store and send about their states: a version byte, and the fields.</summary>
 internal static class BinaryRecord
 {
-    public const byte Version = 2;
+    public const byte Version = 3;
 
     /// <summary>The entries of a checksum message. Older versions ignore them.</summary>
     public static Entry[] Attach(Action<BinaryWriter> write)

@@ -24,6 +24,8 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
     /// <summary>The paths of the <see cref="UnorderedMembers"/>, which adds those that it finds later.</summary>
     public ImmutableHashSet<string> Unordered { get; set; } = [];
 
+    public EnumNumbering Enums { get; init; } = EnumNumbering.None;
+
     public static bool IsTyped(ulong format) => (format & JsonChecksum.Format) != 0;
 
     public static StateChecksum? Read(BinaryReader reader) =>
@@ -31,6 +33,7 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
             ? new(reader.ReadUInt64(), reader.ReadUInt64(), reader.ReadBoolean() ? MemberChecksum.Read(reader) : null)
             {
                 Program = reader.ReadUInt64(),
+                Enums = EnumNumbering.Read(reader),
                 Unordered = [.. ReadPaths(reader)],
             }
             : null;
@@ -45,6 +48,7 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
             writer.Write(checksum.Members is not null);
             checksum.Members?.Write(writer);
             writer.Write(checksum.Program);
+            checksum.Enums.Write(writer);
             if (!checksum.Unordered.IsEmpty)
             {
                 checksum.Unordered.Order(StringComparer.Ordinal).ToList().ForEach(writer.Write);
@@ -63,7 +67,7 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
         : null;
 
     /// <summary>Whether two typed states differ at most in the order of lists.</summary>
-    public bool HasValuesOf(StateChecksum other) => other.Members is not null && Members?.FindDifferences(other.Members).Any() == false;
+    public bool HasValuesOf(StateChecksum other) => Members is not null && other.Members is not null && !FindOtherValues(other).Any();
 
     public string DescribeDifference(StateChecksum expected) =>
         Members is not null && expected.Members is not null
@@ -78,9 +82,12 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
         }
     }
 
+    private IEnumerable<string> FindOtherValues(StateChecksum expected) =>
+        Enums.FindDifferences(expected.Enums).Concat(Members!.FindDifferences(expected.Members!));
+
     private IEnumerable<string> FindDifferences(StateChecksum expected)
     {
         IEnumerable<string> reordered = Members!.FindReordered(expected.Members!).Except(Unordered).Except(expected.Unordered);
-        return Members.FindDifferences(expected.Members!).Concat(reordered.Select(static path => $"{path} has another order"));
+        return FindOtherValues(expected).Concat(reordered.Select(static path => $"{path} has another order"));
     }
 }

@@ -10,6 +10,7 @@ internal sealed partial class ReplayCheck
     private readonly StateRecord _expected;
     private readonly StateProbe _probe;
     private readonly ILogger _logger;
+    private readonly Finding? _renumbered;
     private ReplyHasher _replies;
     private volatile Finding? _found;
     private volatile bool _isComplete;
@@ -18,15 +19,22 @@ internal sealed partial class ReplayCheck
     /// <param name="expected">The check removes each part that it has compared.</param>
     /// <param name="probe">Computes the checksums.</param>
     /// <param name="logger">The node's logger.</param>
-    public ReplayCheck(StateRecord expected, StateProbe probe, ILogger logger)
+    /// <param name="onAccepted">See <see cref="OnAccepted"/>.</param>
+    public ReplayCheck(StateRecord expected, StateProbe probe, ILogger logger, Action<string>? onAccepted)
     {
-        (_expected, _probe, _replies, _logger) = (expected, probe, new(probe), logger);
+        (_expected, _probe, _replies, _logger, OnAccepted) = (expected, probe, new(probe), logger, onAccepted);
+        if (string.Join("; ", probe.Typed?.Enums.FindDifferences(expected.Enums) ?? []) is [_, ..] enums)
+        {
+            string text = $"stored numbers have another meaning than before the restart ({enums})";
+            _renumbered = new(text, EvidenceOf(expected.Last.Index, isState: true), IsConclusive: true);
+        }
+
         probe.Unordered.Share(expected.State?.Checksum);
         OnRestored(0);
     }
 
     /// <summary>Receives a difference that the operator has accepted; <c>null</c> if none is accepted.</summary>
-    public Action<string>? OnAccepted { get; init; }
+    public Action<string>? OnAccepted { get; }
 
     public bool IsComplete => _isComplete;
 
@@ -135,6 +143,7 @@ internal sealed partial class ReplayCheck
             return;
         }
 
+        _found = _renumbered ?? _found;
         if (_found is var (text, evidence, _))
         {
             OnAccepted?.Invoke(text);

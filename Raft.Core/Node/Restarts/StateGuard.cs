@@ -39,7 +39,7 @@ internal sealed partial class StateGuard
         // The record of a diverged replica describes a wrong state.
         RecoveredState stored = isDiverged ? RecoveredState.Empty : storage.Recovered;
         Recorder = new StateRecorder(StateRecord.Of(stored), probe, storage);
-        Replay = new ReplayCheck(StateRecord.Of(stored), probe, logger) { OnAccepted = acceptsChange ? Accept : null };
+        Replay = new ReplayCheck(StateRecord.Of(stored), probe, logger, acceptsChange ? Accept : null);
     }
 
     public required bool HasSessions { get; init; }

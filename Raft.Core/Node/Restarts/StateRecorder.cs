@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Raft.Core.Log;
 using Raft.Core.Node.Checksums;
+using Raft.Core.StateMachine.Members;
 using Raft.Core.Storage;
 
 namespace Raft.Core.Node.Restarts;
@@ -91,8 +92,10 @@ internal sealed class StateRecorder(StateRecord record, StateProbe probe, IRaftS
         {
             if (state.Index > StateIndex || (state.Index == StateIndex && IsNew(state.Checksum)))
             {
-                (record.State, _hasChanged) = (state, true);
                 probe.Unordered.Share(state.Checksum);
+
+                // The record has its own copy of the enums.
+                (record.State, _hasChanged) = ((state.Index, state.Checksum with { Enums = EnumNumbering.None }), true);
             }
         }
 
@@ -119,6 +122,7 @@ internal sealed class StateRecorder(StateRecord record, StateProbe probe, IRaftS
 
         UpdateRange();
         (record.Last, _hasChanged) = (applied, false);
+        record.Enums = probe.Typed?.Enums ?? EnumNumbering.None;
         BinaryWriter encoder = _encoder ??= new BinaryWriter(new MemoryStream());
         var bytes = (MemoryStream)encoder.BaseStream;
         bytes.Position = 0;

@@ -30,6 +30,8 @@ internal sealed class TypedChecksums
     /// <summary>A later command may change a state that has been read.</summary>
     public required bool IsMutable { get; init; }
 
+    public EnumNumbering Enums { get; init; } = EnumNumbering.None;
+
     public JsonLayout ReplyLayout { get; }
 
     /// <summary>Thread-safe.</summary>
@@ -46,6 +48,7 @@ internal sealed class TypedChecksums
         {
             HasNoNewMembers = members is { HasUnlistedMembers: false, Root.IsFullyUsed: true },
             Size = writer.BytesCommitted,
+            Enums = Enums,
         };
     }
 
