@@ -10,7 +10,7 @@ using Raft.Core.StateMachine.Shapes;
 
 namespace NexaLoak.Tests.Node;
 
-/// <summary>JSON stores no comparers, and that must not stop snapshots.</summary>
+/// <summary>JSON stores neither comparers nor invalid text, and that must not stop snapshots.</summary>
 [Parallelizable(ParallelScope.All)]
 internal sealed partial class RestoredComparerTests
 {
@@ -108,6 +108,30 @@ internal sealed partial class RestoredComparerTests
             Assert.That(warnings, Has.One.StartWith("State is restored without its comparer"));
         }
     }
+
+    [Test]
+    public void Half_of_a_surrogate_pair_is_named_once_and_the_snapshot_succeeds()
+    {
+        const string Whole = "hi\U0001F600";
+        Check(Whole + '\uFFFD', Whole[..3]);
+        Check<char?>('a', Whole[3]);
+        Check([], ImmutableList.Create(Whole[3..]));
+        Check(Empty, Empty.Add(Whole[..3], 1));
+
+        static void Check<T>(T valid, T cut)
+        {
+            var machine = new Machine<Box<T>>(new(valid), new(cut));
+            List<string> warnings = Observe(machine);
+            Assert.That(warnings, Is.Empty);
+            RoundTrip(machine);
+            RoundTrip(machine);
+            Assert.That(warnings.Single(), Does.StartWith("Box.Value has half of a surrogate pair"));
+        }
+    }
+
+    [Test]
+    public void A_snapshot_does_not_merge_keys_that_differ_in_half_of_a_surrogate_pair() =>
+        Assert.That(() => Copy(Empty.Add("\uD83D", 1).Add("\uD83E", 2)), Throws.TypeOf<NotSupportedException>());
 
     private static T Copy<T>(T state)
         where T : class => RoundTrip(new Machine<T>(state, state));

@@ -29,7 +29,7 @@ internal sealed partial class StateShapeTests
             Box(Pairs.Values.Select(static i => Box(ImmutableList.Create(i))).ToImmutableHashSet()),
             Box(ImmutableQueue.Create(1, 2).Enqueue(3)),
             Box<ImmutableArray<int>?>([1]),
-            Box<(int, string)?>((1, "half \uD83D")),
+            Box<(int, string)?>((1, "pair \uD83D\uDE00")),
             Box(
                 (
                     1.10m,

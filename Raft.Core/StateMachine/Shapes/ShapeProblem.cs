@@ -5,10 +5,11 @@ namespace Raft.Core.StateMachine.Shapes;
 /// <param name="Text">Sentences that name the member and its replacement.</param>
 internal sealed record ShapeProblem(bool PreventsRestore, string Text)
 {
-    public bool IsAboutComparer { get; init; }
+    /// <summary>What a restarted node may do because of it; <c>null</c> for a mutable member.</summary>
+    public string? RestartEffect { get; init; }
 
     public override string ToString() =>
         PreventsRestore ? $"A snapshot cannot restore the state. {Text} Until then, such snapshots fail, and the log is retained."
-        : IsAboutComparer ? $"{Text} Until then, a restarted node may compare its keys differently from the other nodes."
+        : RestartEffect is not null ? $"{Text} Until then, a restarted node may {RestartEffect}."
         : $"The state is mutable. {Text} Until then, a failed command or a reader can change the state.";
 }

@@ -7,14 +7,14 @@ namespace Raft.Core.StateMachine.Shapes;
 /// <summary>Reads a typed state. JSON stores no comparers, so each member gets that of the initial state. Thread-safe.</summary>
 internal sealed class SnapshotReader
 {
-    private readonly ConcurrentDictionary<string, bool> _warned = [];
+    private readonly ConcurrentDictionary<(string Member, string Effect), bool> _warned = [];
     private readonly Dictionary<(string Name, Type Type), object> _templates;
     private readonly Action<ShapeProblem> _warn;
     private readonly JsonTypeInfo _withComparers;
 
     /// <param name="initial">The state before the first command.</param>
     /// <param name="type">Its metadata.</param>
-    /// <param name="warn">Called once for each member whose comparer is not restored.</param>
+    /// <param name="warn">Called once for each member whose comparer or text is not restored.</param>
     public SnapshotReader(object initial, JsonTypeInfo type, Action<ShapeProblem> warn)
     {
         (Type, _withComparers, _warn, _templates) = (type, type, warn, FindTemplates(initial, type));
@@ -38,6 +38,13 @@ internal sealed class SnapshotReader
 
     public void ReportChangedComparer(string member) =>
         Warn(member, "is restored with another comparer. Normalize the keys instead, or set the comparer in its owner's constructor.");
+
+    public void ReportInvalidText(string member) =>
+        Warn(
+            member,
+            "has half of a surrogate pair, which a snapshot stores as U+FFFD. Cut text between characters, for example with StringInfo.",
+            "have another text than the other nodes"
+        );
 
     private static Dictionary<(string Name, Type Type), object> FindTemplates(object initial, JsonTypeInfo type)
     {
@@ -71,11 +78,11 @@ internal sealed class SnapshotReader
             )
             : null;
 
-    private void Warn(string member, string text)
+    private void Warn(string member, string text, string effect = "compare its keys differently from the other nodes")
     {
-        if (_warned.TryAdd(member, true))
+        if (_warned.TryAdd((member, effect), true))
         {
-            _warn(new(PreventsRestore: false, $"{member} {text}") { IsAboutComparer = true });
+            _warn(new(PreventsRestore: false, $"{member} {text}") { RestartEffect = effect });
         }
     }
 }

@@ -35,6 +35,9 @@ internal sealed class StateFingerprint
         where restored._members.TryGetValue(pair.Key, out Member? other) && other.ComparerSum != pair.Value.ComparerSum
         select pair.Value.Name;
 
+    /// <summary>The members with half of a surrogate pair in a value or a key.</summary>
+    public IEnumerable<string> FindInvalidText() => from member in _members.Values where member.HasInvalidText select member.Name;
+
     /// <summary>Describes the innermost member that differs; <c>null</c> if none does.</summary>
     public string? FindDifference(StateFingerprint restored)
     {
@@ -52,20 +55,19 @@ internal sealed class StateFingerprint
 
     private static ulong Combine(ulong first, ulong second) => ElectionTimer.Mix(ElectionTimer.Mix(first + 1) + second);
 
-    /// <summary>JSON replaces half of a surrogate pair. A client's truncated text must not be able to prevent all snapshots.</summary>
-    private static ulong HashScalar(object value) =>
-        (uint)
-            (
-                value switch
-                {
-                    string text when text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF') => Encoding.UTF8.GetString(
-                        Encoding.UTF8.GetBytes(text)
-                    ),
-                    char letter when char.IsSurrogate(letter) => '\uFFFD',
-                    DateTime { Kind: DateTimeKind.Local } time => time.ToUniversalTime(),
-                    _ => value,
-                }
-            ).GetHashCode();
+    /// <summary>JSON replaces half of a surrogate pair. That is only noted, so that a truncated text cannot prevent all snapshots.</summary>
+    private static ulong HashScalar(object value, Member member)
+    {
+        object stored = value switch
+        {
+            string text when text.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF') => Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)),
+            char letter when char.IsSurrogate(letter) => '\uFFFD',
+            DateTime { Kind: DateTimeKind.Local } time => time.ToUniversalTime(),
+            _ => value,
+        };
+        member.HasInvalidText |= !ReferenceEquals(stored, value) && value is string or char && !stored.Equals(value);
+        return (uint)stored.GetHashCode();
+    }
 
     /// <summary>Ignores the order of the bytes, because a converter may write a set.</summary>
     private static ulong HashJson(object value, JsonTypeInfo type)
@@ -95,7 +97,7 @@ internal sealed class StateFingerprint
     private ulong Hash(object value, Member member) =>
         member switch
         {
-            { IsScalar: true } => HashScalar(value),
+            { IsScalar: true } => HashScalar(value, member),
             { Underlying: { } type } => Add(value, member.Item ??= GetMember(member.Name, type, member.Depth + 1)),
             { Info.Kind: JsonTypeInfoKind.Object } => HashObject(value, member),
             { Info.Kind: JsonTypeInfoKind.Dictionary } => HashDictionary(value, member),
@@ -160,7 +162,7 @@ internal sealed class StateFingerprint
         {
             _cancellation.ThrowIfCancellationRequested();
             DictionaryEntry entry = pairs?.Entry ?? new("", items.Current);
-            ulong item = Combine(member.HasScalarKeys ? HashScalar(entry.Key) : 0, Add(entry.Value, member.Item));
+            ulong item = Combine(member.HasScalarKeys ? HashScalar(entry.Key, member) : 0, Add(entry.Value, member.Item));
             hash = member.IsOrdered ? Combine(hash, item) : hash + item;
         }
 
@@ -197,6 +199,8 @@ internal sealed class StateFingerprint
         public long ComparerSum { get; set; }
 
         public (object Collection, object? Comparer)? First { get; set; }
+
+        public bool HasInvalidText { get; set; }
 
         public bool HasMixedComparers { get; set; }
 

@@ -45,6 +45,11 @@ internal sealed class VerifiedSnapshot : IStateMachineSnapshot
     public void WriteTo(Stream content, CancellationToken cancellationToken)
     {
         (Pipe json, StateFingerprint original) = _copy ?? Serialize(cancellationToken);
+        foreach (string member in original.FindInvalidText())
+        {
+            _reader.ReportInvalidText(member);
+        }
+
         json.Reader.TryRead(out ReadResult all);
         json.Reader.AdvanceTo(all.Buffer.Start);
         using Stream input = PipeReader.Create(all.Buffer).AsStream();
