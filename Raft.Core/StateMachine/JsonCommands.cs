@@ -31,6 +31,7 @@ public sealed class JsonCommands<TCommand, TReply>
     public JsonCommands(JsonSerializerOptions json)
     {
         ArgumentNullException.ThrowIfNull(json);
+        JsonContract.Require(json, typeof(TCommand), typeof(TReply));
         JsonSerializerOptions hardened = JsonContract.Harden(json);
         _command = (JsonTypeInfo<TCommand>)hardened.GetTypeInfo(typeof(TCommand));
         _reply = (JsonTypeInfo<TReply>)hardened.GetTypeInfo(typeof(TReply));

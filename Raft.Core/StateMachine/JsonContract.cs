@@ -21,7 +21,27 @@ internal static class JsonContract
     private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
 
     /// <summary>Copies the options, so that they include public fields, such as those of a tuple, and check each type.</summary>
-    public static JsonSerializerOptions Harden(JsonSerializerOptions json) => Copies.GetValue(json, Copy);
+    public static JsonSerializerOptions Harden(JsonSerializerOptions json) =>
+        Copies.GetValue(json, static original => Copy(original, Check));
+
+    /// <summary>Checks several types at once, so that one error names all of their problems.</summary>
+    /// <exception cref="NotSupportedException">The options have no metadata for a type, or JSON would lose a part of it.</exception>
+    public static void Require(JsonSerializerOptions json, Type command, Type reply, Type? state = null)
+    {
+        Type[] types = state is null ? [command, reply] : [state, command, reply];
+        try
+        {
+            Array.ForEach(types, type => Harden(json).GetTypeInfo(type));
+        }
+        catch (NotSupportedException first)
+        {
+            List<string> losses = [];
+            JsonSerializerOptions collecting = Copy(json, info => losses.AddRange(FindLosses(info)));
+            Array.ForEach(types, type => collecting.GetTypeInfo(type));
+            IEnumerable<ShapeProblem> others = state is null ? [] : StateShape.Of(collecting.GetTypeInfo(state)).Problems;
+            throw new NotSupportedException(string.Join('\n', losses.Union(others.Select(static problem => problem.Text))), first);
+        }
+    }
 
     /// <summary>The fields of a type and its base types that are not marked as ignored, each with the name of its member.</summary>
     [UnconditionalSuppressMessage("Trimming", "IL2070", Justification = "A field that trimming hides is only left unchecked.")]
@@ -47,11 +67,11 @@ internal static class JsonContract
         && parent.IsAssignableTo(typeof(IEnumerable))
         && (FieldsOf(type).Count > FieldsOf(parent).Count || ExtendsCollection(parent));
 
-    private static JsonSerializerOptions Copy(JsonSerializerOptions json)
+    private static JsonSerializerOptions Copy(JsonSerializerOptions json, Action<JsonTypeInfo> check)
     {
         IJsonTypeInfoResolver resolver = json.TypeInfoResolver
             ?? throw new NotSupportedException("The JSON options have no TypeInfoResolver. Start from JsonSerializerOptions.Default.");
-        var copy = new JsonSerializerOptions(json) { IncludeFields = true, TypeInfoResolver = resolver.WithAddedModifier(Check) };
+        var copy = new JsonSerializerOptions(json) { IncludeFields = true, TypeInfoResolver = resolver.WithAddedModifier(check) };
 
         // Only read-only options resolve the types of a type's members at once.
         copy.MakeReadOnly();
@@ -60,38 +80,44 @@ internal static class JsonContract
 
     private static void Check(JsonTypeInfo info)
     {
+        if (FindLosses(info).FirstOrDefault() is { } loss)
+        {
+            throw new NotSupportedException(loss);
+        }
+
+        if (info is { Kind: JsonTypeInfoKind.Object, Type: { IsSealed: false } type })
+        {
+            info.OnSerializing += value => RequireDeclared(value.GetType(), type);
+        }
+    }
+
+    private static IEnumerable<string> FindLosses(JsonTypeInfo info)
+    {
         Type type = info.Type;
         if (info.Kind == JsonTypeInfoKind.Enumerable && IsStack(type))
         {
-            throw new NotSupportedException($"JSON reverses the order of {type}. Use a list instead.");
+            yield return $"JSON reverses the order of {type}. Use a list instead.";
         }
 
         if (info.ElementType == typeof(object))
         {
-            throw new NotSupportedException($"JSON would not restore the items of {type} with their types. Declare their type.");
+            yield return $"JSON would not restore the items of {type} with their types. Declare their type.";
         }
 
         if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(type) is not null)
         {
-            return;
+            yield break;
         }
 
-        if (info.Properties.FirstOrDefault(IsUntyped) is { } untyped)
+        foreach (JsonPropertyInfo untyped in info.Properties.Where(IsUntyped))
         {
-            throw new NotSupportedException($"JSON would not restore {type.Name}.{untyped.Name} with its type. Declare that type.");
+            yield return $"JSON would not restore {type.Name}.{untyped.Name} with its type. Declare that type.";
         }
 
-        if (FindLostMember(info) is { } member)
+        foreach (string member in FindLostMembers(info))
         {
-            throw new NotSupportedException(
-                $"JSON would not restore {type.Name}.{member}. Make it a public property with a public init accessor or a constructor "
-                    + "parameter, or mark it [JsonInclude]. If it is computed from other members, mark it [JsonIgnore]."
-            );
-        }
-
-        if (!type.IsSealed)
-        {
-            info.OnSerializing += value => RequireDeclared(value.GetType(), type);
+            yield return $"JSON would not restore {type.Name}.{member}. Make it a public property with a public init accessor or a "
+                + "constructor parameter, or mark it [JsonInclude]. If it is computed from other members, mark it [JsonIgnore].";
         }
     }
 
@@ -109,13 +135,13 @@ internal static class JsonContract
     }
 
     /// <summary>Each field must belong to a member that JSON restores, or to one that is marked as ignored.</summary>
-    private static string? FindLostMember(JsonTypeInfo info)
+    private static IEnumerable<string> FindLostMembers(JsonTypeInfo info)
     {
         var restored = info
             .Properties.Where(static property => property.Set is not null || property.AssociatedParameter is not null)
             .Select(static property => MemberOf((property.AttributeProvider as MemberInfo)?.Name ?? property.Name))
             .ToHashSet(StringComparer.OrdinalIgnoreCase);
-        return FieldsOf(info.Type).Select(static field => field.Member).FirstOrDefault(member => !restored.Contains(member));
+        return FieldsOf(info.Type).Select(static field => field.Member).Where(member => !restored.Contains(member));
     }
 
     /// <summary>The name without what the compiler or a naming convention adds to a field's.</summary>

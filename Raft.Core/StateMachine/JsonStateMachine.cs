@@ -47,6 +47,8 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     protected JsonStateMachine(TState initial, JsonSerializerOptions json)
     {
         ArgumentNullException.ThrowIfNull(initial);
+        ArgumentNullException.ThrowIfNull(json);
+        JsonContract.Require(json, typeof(TCommand), typeof(TReply), typeof(TState));
         (_state, Commands) = (initial, new(json));
         JsonSerializerOptions lenient = JsonContract.Harden(json);
         var strict = new JsonSerializerOptions(lenient) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };

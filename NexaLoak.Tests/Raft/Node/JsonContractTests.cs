@@ -44,6 +44,15 @@ internal sealed partial class JsonContractTests(bool isGenerated)
     }
 
     [Test]
+    public void One_error_names_every_member(
+        [Values("Faulty.First", "Faulty.Second", "Faulty.Items", "Faulty.Set", "PrivateInit.Total", "PrivateField.count")] string member
+    ) =>
+        Assert.That(
+            () => new Holder<Faulty>(new(1, 2, [], null, new(), new(1)), Json),
+            Throws.TypeOf<NotSupportedException>().With.Message.Contains(member)
+        );
+
+    [Test]
     public void A_subclass_that_is_not_listed_fails_the_snapshot()
     {
         Assert.That(() => Save(new Holder<Animal>(new Cat(9), Json)).Length, Is.Positive);
@@ -94,6 +103,15 @@ internal sealed partial class JsonContractTests(bool isGenerated)
 
     internal sealed record Untyped(object Value);
 
+    internal sealed record Faulty(
+        object First,
+        object Second,
+        ImmutableList<object> Items,
+        IReadOnlySet<int>? Set,
+        PrivateInit Init,
+        PrivateField Field
+    );
+
     [JsonDerivedType(typeof(Cat), "cat")]
     internal abstract record Animal;
 
@@ -109,6 +127,7 @@ internal sealed partial class JsonContractTests(bool isGenerated)
     [JsonSerializable(typeof(Untyped))]
     [JsonSerializable(typeof(ImmutableDictionary<string, object>))]
     [JsonSerializable(typeof(ImmutableStack<int>))]
+    [JsonSerializable(typeof(Faulty))]
     [JsonSerializable(typeof(Animal))]
     [JsonSerializable(typeof(bool))]
     private sealed partial class Generated : JsonSerializerContext;
