@@ -54,14 +54,18 @@ internal sealed class HttpRoute(HttpClient http, Uri endpoint, PooledConnections
             : throw ErrorOf(response.StatusCode, "The response is not from MapRaftCommands.");
     }
 
+    /// <summary>The node's answer begins with the sentence that the exception adds.</summary>
+    private static ProposalDroppedException Dropped(ProposalStatus reason, string answer) =>
+        new(reason, answer.Replace($" {new ProposalDroppedException(reason).Message}", "", StringComparison.Ordinal));
+
     /// <summary>A 503 may come from a proxy that has already passed the command on, so its outcome is unknown too.</summary>
     private Exception ErrorOf(HttpStatusCode status, string body)
     {
         string message = $"{endpoint} answered {(int)status}. {body}".TrimEnd();
         return status switch
         {
-            HttpStatusCode.RequestEntityTooLarge => new ProposalDroppedException(ProposalStatus.TooLarge, message),
-            HttpStatusCode.Conflict => new ProposalDroppedException(ProposalStatus.UnsupportedVersion, message),
+            HttpStatusCode.RequestEntityTooLarge => Dropped(ProposalStatus.TooLarge, message),
+            HttpStatusCode.Conflict => Dropped(ProposalStatus.UnsupportedVersion, message),
             HttpStatusCode.RequestTimeout or HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError =>
                 new OutcomeUnknownException(message),
             HttpStatusCode.BadRequest or HttpStatusCode.UpgradeRequired when isFallback => new OutcomeUnknownException(message),

@@ -8,4 +8,7 @@ internal interface ILenientVersions
     /// also where they are unset.
     /// </summary>
     int GetVersionToApply(ReadOnlySpan<byte> command);
+
+    /// <summary>What is unknown or malformed in a command; <c>null</c> if nothing is.</summary>
+    string? FindReadError(ReadOnlySpan<byte> command);
 }

@@ -150,10 +150,13 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     public ValueTask<ulong> ComputeChecksumAsync(CancellationToken cancellationToken) => new(ChecksumOf(_state, cancellationToken));
 
     /// <inheritdoc/>
-    public int GetRequiredVersion(ReadOnlySpan<byte> command) => ReadVersion(command, _strictCommand);
+    public int GetRequiredVersion(ReadOnlySpan<byte> command) => ReadVersion(command, _strictCommand).Version;
 
     /// <inheritdoc/>
-    int ILenientVersions.GetVersionToApply(ReadOnlySpan<byte> command) => ReadVersion(command, _lenientCommand);
+    int ILenientVersions.GetVersionToApply(ReadOnlySpan<byte> command) => ReadVersion(command, _lenientCommand).Version;
+
+    /// <inheritdoc/>
+    string? ILenientVersions.FindReadError(ReadOnlySpan<byte> command) => ReadVersion(command, _strictCommand).Error;
 
     /// <inheritdoc/>
     public void UseVersion(int version) => ActiveVersion = version;
@@ -188,15 +191,15 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     /// </summary>
     protected virtual int VersionOf(TCommand command) => 1;
 
-    private int ReadVersion(ReadOnlySpan<byte> command, JsonTypeInfo<TCommand> type)
+    private (int Version, string? Error) ReadVersion(ReadOnlySpan<byte> command, JsonTypeInfo<TCommand> type)
     {
         try
         {
-            return JsonSerializer.Deserialize(command, type) is { } decoded ? VersionOf(decoded) : int.MaxValue;
+            return JsonSerializer.Deserialize(command, type) is { } decoded ? (VersionOf(decoded), null) : (int.MaxValue, "It is null.");
         }
         catch (Exception error) when (error is JsonException or NotSupportedException)
         {
-            return int.MaxValue;
+            return (int.MaxValue, error.Message);
         }
     }
 

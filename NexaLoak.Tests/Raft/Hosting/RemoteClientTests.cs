@@ -77,7 +77,7 @@ internal sealed class RemoteClientTests
         Task RequireRefusalAsync(byte[] command, ProposalStatus reason) =>
             Assert.ThatAsync(
                 () => client.ProposeAsync(command).AsTask(),
-                Throws.TypeOf<ProposalDroppedException>().With.Property("Reason").EqualTo(reason)
+                Throws.TypeOf<ProposalDroppedException>().With.Property("Reason").EqualTo(reason).And.Message.Not.Match("dropped.*dropped")
             );
     }
 }

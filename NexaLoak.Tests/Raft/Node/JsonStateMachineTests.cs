@@ -6,6 +6,7 @@ using NexaLoak.Tests.Node.Durable;
 using NUnit.Framework;
 using Raft.Core.Log;
 using Raft.Core.Node;
+using Raft.Core.Node.Versions;
 using Raft.Core.StateMachine;
 using Raft.Testing;
 
@@ -102,6 +103,12 @@ internal sealed partial class JsonStateMachineTests
 
         ProposalResult Forward(string json) => cluster.Await(cluster.Hosts[1].Node.ForwardAsync(NodeCluster.Command(json)).AsTask());
     }
+
+    [TestCase("""{"$type":"add","Tga":"a"}""", "'Tga'")]
+    [TestCase("""{"$type":"add","Tag":1}""", "$.Tag")]
+    [TestCase("""{"$type":"dad"}""", "'dad'")]
+    public void A_refusal_names_the_mistake(string json, string mistake) =>
+        Assert.That(new VersionGate(new Tags()).Check(NodeCluster.Command(json))?.Message, Does.Contain(mistake));
 
     [Test]
     public void A_new_version_must_declare_the_versions_of_its_commands()

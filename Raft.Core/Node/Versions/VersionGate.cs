@@ -60,7 +60,10 @@ internal sealed class VersionGate
                 $"The command needs state machine version {required}, but version {Active} is active. "
                     + "Update all members, and then call ActivateVersionAsync."
             ),
-            _ => new(ProposalStatus.UnsupportedVersion, $"The command is malformed, or too new for state machine version {Supported}."),
+            _ => new(
+                ProposalStatus.UnsupportedVersion,
+                $"The command is malformed, or too new for state machine version {Supported}. {FindReadError(command)}".TrimEnd()
+            ),
         };
 
     /// <summary>
@@ -78,6 +81,9 @@ internal sealed class VersionGate
         return newest.StateVersion == Supported
             || (RequiredBy(forwarded) is var required && (required <= newest.StateVersion || required > Supported));
     }
+
+    private string? FindReadError(ReadOnlyMemory<byte> command) =>
+        Machine is ILenientVersions typed && Unwrap(command) is { } inner ? typed.FindReadError(inner.Span) : null;
 
     private int RequiredBy(ReadOnlyMemory<byte> command) =>
         Machine is not null && Unwrap(command) is { } inner ? Machine.GetRequiredVersion(inner.Span) : 1;
