@@ -18,6 +18,7 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
 
     private readonly HttpRoute[] _routes = HttpRoute.For(http, endpoints, time);
+    private readonly int _urlCount = endpoints.Distinct().Count() == 1 ? 1 : endpoints.Length;
     private int _current;
     private double _latencySeconds;
 
@@ -37,6 +38,7 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
         int route = Volatile.Read(ref _current);
         Task due = Task.Delay(SilenceLimit(command), time, end.Token);
         List<Task<byte[]>> open = [PostAsync(route, command, end.Token)];
+        string[] rejections = [];
         try
         {
             while (true)
@@ -44,6 +46,23 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
                 if (await Task.WhenAny([.. open, due]).ConfigureAwait(false) is Task<byte[]> ended)
                 {
                     open.Remove(ended);
+                    if (
+                        open.Count == 0
+                        && ended.Exception?.InnerException is InvalidOperationException rejection and not ObjectDisposedException
+                    )
+                    {
+                        rejections = [.. rejections, rejection.Message];
+                        if (rejections.Length == _urlCount)
+                        {
+                            throw new InvalidOperationException(string.Join(' ', rejections), rejection);
+                        }
+
+                        // That URL has not proposed the command, so this request is not a duplicate.
+                        due = Task.Delay(SilenceLimit(command), time, end.Token);
+                        open.Add(PostAsync(route = Leave(route), command, end.Token));
+                        continue;
+                    }
+
                     if (ended.IsCompletedSuccessfully || ended.Exception?.InnerException is ProposalDroppedException || open.Count == 0)
                     {
                         return await ended.ConfigureAwait(false);
@@ -64,6 +83,12 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
         catch (Exception error) when (error is not ProposalDroppedException)
         {
             Leave(route);
+            if (rejections.Length > 0 && error is HttpRequestException or OutcomeUnknownException)
+            {
+                // A node that is down must not hide that the others reject the credentials.
+                throw new OutcomeUnknownException(string.Join(' ', [error.Message, .. rejections]), error);
+            }
+
             throw;
         }
         finally

@@ -33,7 +33,7 @@ public sealed class RaftClient : IAsyncDisposable
         => new(new SessionSender(send, options, time));
 
     /// <summary>Creates a client outside the cluster that uses HTTP. It retries at the next node after a connection error, a
-    /// server error or a second of silence. A status such as 401 or 404 ends the call.</summary>
+    /// server error or a second of silence. A status such as 401 or 404 ends the call if every URL answers with one.</summary>
     /// <param name="http">Carries the credentials. The caller disposes it.</param>
     /// <param name="endpoints">The URLs of <c>MapRaftCommands</c> on the nodes, or one URL for all of them.</param>
     /// <param name="options">How long to retry.</param>

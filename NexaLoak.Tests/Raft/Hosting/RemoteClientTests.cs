@@ -49,7 +49,10 @@ internal sealed class RemoteClientTests
         app.MapPost("/page", static () => "Welcome");
         await applications.StartAsync();
         using var http = new HttpClient();
-        await using RaftClient client = RaftClient.Connect(http, [new($"http://{LoopbackPort.Reserve()}"), At("busy"), At("commands")]);
+        await using RaftClient client = RaftClient.Connect(
+            http,
+            [At("typo"), new($"http://{LoopbackPort.Reserve()}"), At("busy"), At("page"), At("commands")]
+        );
         await using RaftClient misdirected = RaftClient.Connect(http, [At("typo"), At("page")]);
 
         await client.ProposeAsync(NodeCluster.Command("a"));
