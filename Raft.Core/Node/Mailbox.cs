@@ -20,6 +20,9 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
     private readonly Channel<NodeInput> _inputs = Channel.CreateUnbounded<NodeInput>(new UnboundedChannelOptions { SingleReader = true });
     private readonly ConcurrentQueue<Action> _notices = new();
     private readonly WakeSignal _wake = new(scheduler);
+    private readonly Lock _readGate = new();
+    private readonly List<(PooledCompletion<bool> Reader, ReadConsistency Consistency)> _reads = [];
+    private bool _isClosed;
     private int _calls;
     private int _fromPeers;
     private long _commandBytes;
@@ -70,6 +73,43 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
         return taken;
     }
 
+    /// <summary>Reads have no place in the order of the inputs, because their round begins at the end of the loop's iteration.</summary>
+    public bool TryPostRead(PooledCompletion<bool> reader, ReadConsistency consistency)
+    {
+        lock (_readGate)
+        {
+            if (_isClosed)
+            {
+                return false;
+            }
+
+            if (Interlocked.Increment(ref _calls) > capacity)
+            {
+                Interlocked.Decrement(ref _calls);
+                return Refuse();
+            }
+
+            _reads.Add((reader, consistency));
+        }
+
+        Wake();
+        return true;
+    }
+
+    public void TakeReads(PendingReads into, long tick)
+    {
+        lock (_readGate)
+        {
+            foreach ((PooledCompletion<bool> reader, ReadConsistency consistency) in _reads)
+            {
+                into.Add(reader, consistency, tick);
+            }
+
+            Interlocked.Add(ref _calls, -_reads.Count);
+            _reads.Clear();
+        }
+    }
+
     /// <summary>Something that the loop shall do. For what the node's own parts report: never refused, and bounded by what the loop gave them to do.</summary>
     public void PostNotice(Action notice)
     {
@@ -110,7 +150,14 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
     public WakeSignal WaitAsync() => _wake;
 
     /// <summary>Refuses everything from now on; what is inside can still be taken.</summary>
-    public void Close() => _inputs.Writer.TryComplete();
+    public void Close()
+    {
+        _inputs.Writer.TryComplete();
+        lock (_readGate)
+        {
+            _isClosed = true;
+        }
+    }
 
     private bool Post(in NodeInput input)
     {

@@ -10,7 +10,6 @@ internal readonly record struct NodeInput
     {
         Message,
         Proposal,
-        Read,
         Unreachable,
         Gone,
         Transfer,
@@ -32,11 +31,6 @@ internal readonly record struct NodeInput
     /// <summary>The leader may carry the proposal out where this node is not it.</summary>
     public bool MayBeForwarded { get; private init; }
 
-    public PooledCompletion<bool>? Reader { get; private init; }
-
-    /// <summary>The reader wants this node to lead.</summary>
-    public ReadConsistency Consistency { get; private init; }
-
     public TaskCompletionSource? Transferrer { get; private init; }
 
     public MembershipCall? MembershipCall { get; private init; }
@@ -48,9 +42,6 @@ internal readonly record struct NodeInput
 
     public static NodeInput OfProposal(ReadOnlyMemory<byte> command, PooledCompletion<ProposalResult>? proposer, bool mayBeForwarded = false)
         => new() { Kind = InputKind.Proposal, Command = command, Proposer = proposer, MayBeForwarded = mayBeForwarded };
-
-    public static NodeInput OfRead(PooledCompletion<bool> reader, ReadConsistency consistency)
-        => new() { Kind = InputKind.Read, Reader = reader, Consistency = consistency };
 
     public static NodeInput OfTransfer(NodeId target, TaskCompletionSource transferrer)
         => new() { Kind = InputKind.Transfer, Peer = target, Transferrer = transferrer };

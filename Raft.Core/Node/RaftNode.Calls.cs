@@ -77,7 +77,7 @@ public sealed partial class RaftNode
         }
 
         PooledCompletion<bool> reader = _readers.Rent(startedAt);
-        if (_mailbox.TryPost(NodeInput.OfRead(reader, consistency)))
+        if (_mailbox.TryPostRead(reader, consistency))
         {
             return reader.WaitWithoutResultAsync(cancellationToken);
         }

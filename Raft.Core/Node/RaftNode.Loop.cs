@@ -90,6 +90,7 @@ public sealed partial class RaftNode
 
         TakeNotices();
         bool more = TakeInputs();
+        _mailbox.TakeReads(_reads, _ticksSeen);
         _versions.Follow(_core);
         WatchStalls();
         FollowIdentity();
@@ -204,9 +205,6 @@ public sealed partial class RaftNode
                 break;
             case NodeInput.InputKind.Proposal:
                 Propose(input.Command, input.Proposer, input.MayBeForwarded);
-                break;
-            case NodeInput.InputKind.Read:
-                _reads.Add(input.Reader!, input.Consistency, _ticksSeen);
                 break;
             case NodeInput.InputKind.Transfer:
                 Transfer(input.Peer, input.Transferrer!);
@@ -435,6 +433,7 @@ public sealed partial class RaftNode
         }
 
         _proposals.Abandon(after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "The node stopped before it learned the command's outcome.", StopReason);
+        _mailbox.TakeReads(_reads, _ticksSeen);
         _reads.FailAll(() => new RaftStoppedException(StopReason));
         _forwarded.EndAll(StopReason);
         while (_unsent.Count > 0)
@@ -462,7 +461,6 @@ public sealed partial class RaftNode
             Refuse(proposer, ProposalOutcome.Stopped, new RaftStoppedException(StopReason));
         }
 
-        input.Reader?.TrySetException(new RaftStoppedException(StopReason));
         input.MembershipCall?.Fail(new RaftStoppedException(StopReason));
         input.Transferrer?.TrySetException(new RaftStoppedException(StopReason));
     }
