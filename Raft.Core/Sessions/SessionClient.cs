@@ -16,11 +16,13 @@ public sealed class SessionClient : IDisposable
     private readonly TimeProvider _time;
     private readonly ulong _sequenceOffset;
     private readonly Lock _gate = new();
-    private readonly SortedSet<ulong> _unanswered = [];
+    private readonly HashSet<ulong> _unanswered = [];
     private readonly SemaphoreSlim _turn = new(1);
     private TaskCompletionSource? _room;
     private ulong _next = 1;
-    private bool _expired;
+    private ulong _lowestUnanswered = 1;
+    private volatile bool _expired;
+    private volatile bool _isDisposed;
 
     /// <summary>Takes up a session that was opened.</summary>
     /// <param name="opened">The reply to <see cref="EncodeOpen"/>.</param>
@@ -51,16 +53,7 @@ public sealed class SessionClient : IDisposable
     public SessionLimits Limits { get; }
 
     /// <summary>Whether the cluster has said that it does not know the session any more.</summary>
-    public bool IsExpired
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _expired;
-            }
-        }
-    }
+    public bool IsExpired => _expired;
 
     /// <summary>The command that opens a session. Safe to repeat: a session that nobody uses expires.</summary>
     public static byte[] EncodeOpen(TimeProvider? time = null) => SessionCodec.Encode(SessionCommand.Open((time ?? TimeProvider.System).GetUtcNow()));
@@ -72,6 +65,13 @@ public sealed class SessionClient : IDisposable
     /// <exception cref="SessionExpiredException">The session has expired.</exception>
     public async ValueTask<SessionRequest> BeginAsync(ReadOnlyMemory<byte> payload, CancellationToken cancellationToken = default)
     {
+        // Callers take turns only while one of them waits for room. Otherwise each would pass through the thread pool behind the others.
+        bool mayPass = _turn.CurrentCount > 0 && !_isDisposed && !cancellationToken.IsCancellationRequested;
+        if (mayPass && TryBegin(payload, out _) is { } admitted)
+        {
+            return admitted;
+        }
+
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -102,7 +102,7 @@ public sealed class SessionClient : IDisposable
                 throw new InvalidOperationException($"Request {request.Sequence} is answered or abandoned, and must not be sent again.");
             }
 
-            lowest = _unanswered.Min;
+            lowest = _lowestUnanswered;
         }
 
         return SessionCodec.Encode(
@@ -115,7 +115,7 @@ public sealed class SessionClient : IDisposable
         ulong lowest;
         lock (_gate)
         {
-            lowest = LowestUnanswered;
+            lowest = _lowestUnanswered;
         }
 
         return SessionCodec.Encode(SessionCommand.KeepAlive(_time.GetUtcNow(), Id, _sequenceOffset + lowest));
@@ -178,9 +178,11 @@ public sealed class SessionClient : IDisposable
     }
 
     /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
-
-    private ulong LowestUnanswered => _unanswered.Count > 0 ? _unanswered.Min : _next;
+    public void Dispose()
+    {
+        _isDisposed = true;
+        _turn.Dispose();
+    }
 
     private SessionRequest? TryBegin(ReadOnlyMemory<byte> payload, out Task room)
     {
@@ -191,7 +193,7 @@ public sealed class SessionClient : IDisposable
                 throw new SessionExpiredException(Id, outcomeUnknown: false);
             }
 
-            if (_next - LowestUnanswered >= (ulong)Limits.Window)
+            if (_next - _lowestUnanswered >= (ulong)Limits.Window)
             {
                 _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
                 room = _room.Task;
@@ -211,7 +213,13 @@ public sealed class SessionClient : IDisposable
         {
             _room?.TrySetResult();
             _room = null;
-            return _unanswered.Remove(request.Sequence);
+            bool wasUnanswered = _unanswered.Remove(request.Sequence);
+            while (_lowestUnanswered < _next && !_unanswered.Contains(_lowestUnanswered))
+            {
+                _lowestUnanswered++;
+            }
+
+            return wasUnanswered;
         }
     }
 

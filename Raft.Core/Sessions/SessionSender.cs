@@ -62,7 +62,10 @@ internal sealed class SessionSender
     /// </summary>
     public async ValueTask<bool> TrySendAsync(
         byte[] command, Func<ReadOnlyMemory<byte>, bool> take, long began, Action? onUnknown, CancellationToken cancellationToken)
-        => take(await AttemptAsync(command, began, onUnknown, cancellationToken).ConfigureAwait(false));
+        => take(
+            _raft is null ? await SendRemotelyAsync(command, began, onUnknown, cancellationToken).ConfigureAwait(false)
+            : Options.Route is { } route ? await SendByRouteAsync(_raft, route, command, cancellationToken).ConfigureAwait(false)
+            : (await _raft.ForwardAsync(command, cancellationToken).ConfigureAwait(false)).Reply);
 
     /// <summary>True when a call that began at that timestamp may begin no further attempt.</summary>
     public bool IsOver(long began) => Time.GetElapsedTime(began) >= Options.RetryFor;
@@ -107,26 +110,16 @@ internal sealed class SessionSender
         }
     }
 
-    private async ValueTask<ReadOnlyMemory<byte>> AttemptAsync(
-        byte[] command, long began, Action? onUnknown, CancellationToken cancellationToken)
+    private static async ValueTask<ReadOnlyMemory<byte>> SendByRouteAsync(
+        IRaft raft, SessionRoute route, byte[] command, CancellationToken cancellationToken)
     {
-        if (_raft is null)
-        {
-            return await SendRemotelyAsync(command, began, onUnknown, cancellationToken).ConfigureAwait(false);
-        }
-
-        if (Options.Route is null)
-        {
-            return (await _raft.ForwardAsync(command, cancellationToken).ConfigureAwait(false)).Reply;
-        }
-
         try
         {
-            return (await _raft.ProposeAsync(command, cancellationToken).ConfigureAwait(false)).Reply;
+            return (await raft.ProposeAsync(command, cancellationToken).ConfigureAwait(false)).Reply;
         }
-        catch (NotLeaderException elsewhere) when (!elsewhere.Leader.IsNone && elsewhere.Leader != _raft.Id)
+        catch (NotLeaderException elsewhere) when (!elsewhere.Leader.IsNone && elsewhere.Leader != raft.Id)
         {
-            return await Options.Route(elsewhere.Leader, command, cancellationToken).ConfigureAwait(false);
+            return await route(elsewhere.Leader, command, cancellationToken).ConfigureAwait(false);
         }
     }
 
