@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace Raft.Core.Consensus;
 
 /// <summary>
@@ -59,6 +61,7 @@ internal sealed class ElectionTimer
     private ulong Next() => Mix(_state += 0x9E3779B97F4A7C15);
 
     /// <summary>A number as good as random for each <paramref name="z"/>.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static ulong Mix(ulong z)
     {
         z = (z ^ (z >> 30)) * 0xBF58476D1CE4E5B9;

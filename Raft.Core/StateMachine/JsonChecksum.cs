@@ -36,33 +36,41 @@ internal sealed class JsonChecksum(CancellationToken cancellationToken) : IBuffe
     {
         cancellationToken.ThrowIfCancellationRequested();
         Members?.Append(_buffer.AsSpan(0, count));
+
+        // This loop sees every byte of the state, so it works on locals.
+        (ulong item, bool isInString, bool isEscaped) = (Value, _isInString, _isEscaped);
         foreach (byte next in _buffer.AsSpan(0, count))
         {
-            Add((char)next);
+            if (!isInString && (char)next is '{' or '[' or ',' or '}' or ']')
+            {
+                item = AddDelimiter((char)next, item);
+                continue;
+            }
+
+            item = (item ^ next) * FnvPrime;
+            isInString ^= next == '"' && !isEscaped;
+            isEscaped = next == '\\' && !isEscaped;
         }
+
+        (Value, _isInString, _isEscaped) = (item, isInString, isEscaped);
     }
 
-    private void Add(char next)
+    /// <summary>Returns the hash of the item that is current after the delimiter.</summary>
+    private ulong AddDelimiter(char delimiter, ulong item)
     {
-        switch (_isInString ? default : next)
+        switch (delimiter)
         {
             case '{' or '[':
-                _parents.Push((_sum, Value));
-                (_sum, Value) = (next, FnvOffset);
-                break;
+                _parents.Push((_sum, item));
+                _sum = delimiter;
+                return FnvOffset;
             case ',':
-                (_sum, Value) = (_sum + ElectionTimer.Mix(Value), FnvOffset);
-                break;
-            case '}' or ']':
-                ulong items = _sum + ElectionTimer.Mix(Value);
-                (_sum, ulong name) = _parents.Pop();
-                Value = ElectionTimer.Mix(name ^ items);
-                break;
+                _sum += ElectionTimer.Mix(item);
+                return FnvOffset;
             default:
-                Value = (Value ^ next) * FnvPrime;
-                _isInString ^= next == '"' && !_isEscaped;
-                _isEscaped = next == '\\' && !_isEscaped;
-                break;
+                ulong items = _sum + ElectionTimer.Mix(item);
+                (_sum, ulong name) = _parents.Pop();
+                return ElectionTimer.Mix(name ^ items);
         }
     }
 }
