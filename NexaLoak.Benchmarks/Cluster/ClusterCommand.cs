@@ -20,6 +20,8 @@ internal static class ClusterCommand
                 result.AddError("--processes: the three nodes run in 3 processes or in 1.");
             }
         });
+        Option<int[]> keys = Numbers("--keys", "Keys in the rows 'typed' and 'typed-service'.", 1, 1_000_000, 10_000, 100_000, 1_000_000);
+        Option<int[]> rates = Numbers("--rates", "Writes per second in the rows 'latency'.", 1, 1_000_000, 2_000, 12_000);
         Option<int> rounds = Number("--rounds", "Runs of all selected rows. The results are their medians.", 1, 1000, 3);
         Option<int> seconds = Number("--seconds", "Duration of each measurement.", 1, 3600, 30);
         Option<int> trials = Number("--trials", "Silent leader failures per round. A quarter as many leaders are killed.", 1, 1000, 20);
@@ -28,7 +30,7 @@ internal static class ClusterCommand
         Option<string[]> peers = Names("--peers", "Systems to compare with", [.. PeerCatalog.Names, "none"], PeerCatalog.Names);
         var reads = new Option<bool>("--reads") { Description = "Add the rows 'reads' and 'leases'." };
         var failOver = new Option<bool>("--failover") { Description = "Add the rows 'failover', which include startup." };
-        var full = new Option<bool>("--full") { Description = "Measure the published rows: all but 'leases'. Takes about an hour." };
+        var full = new Option<bool>("--full") { Description = "Measure the published rows: all but 'leases'. Takes up to two hours." };
         var quick = new Option<bool>("--quick") { Description = "One short round of each published kind of row, in a few minutes." };
         var etcd = new Option<FileInfo>("--etcd") { Description = "An etcd binary to use instead of Debian's.", HelpName = "FILE" };
         var goPath = new Option<DirectoryInfo>("--gopath") { Description = "A GOPATH with another hashicorp/raft.", HelpName = "PATH" };
@@ -36,13 +38,13 @@ internal static class ClusterCommand
         goPath.AcceptExistingOnly();
         var plainText = new Option<bool>("--plain-text") { Description = "Measure ours without TLS too." };
         var jit = new Option<bool>("--jit") { Description = "Run the .NET libraries with the JIT compiler instead of Native AOT." };
-        var baseline = new Option<string?>("--baseline") { Description = "Folder of another build of this program, to measure too; both as with --jit.", HelpName = "PATH" };
+        var baseline = new Option<string?>("--baseline") { Description = "Another checkout to build and measure too.", HelpName = "PATH" };
         var csv = new Option<string?>("--csv") { Description = "Where to write each measurement.", HelpName = "FILE" };
         var markdown = new Option<string?>("--markdown") { Description = "Where to write the medians as a table in Markdown.", HelpName = "FILE" };
         var picture = new Option<string?>("--picture") { Description = "Where to draw the throughput rows, as SVG.", HelpName = "FILE" };
         var command = new RootCommand("Measures clusters of three nodes, ours and others', by turns.")
         {
-            full, quick, rows, reads, failOver, payload, inFlight, processes, rounds, seconds, trials, election,
+            full, quick, rows, reads, failOver, payload, inFlight, processes, keys, rates, rounds, seconds, trials, election,
             peers, etcd, goPath, plainText, jit, baseline, csv, markdown, picture,
         };
         command.SetAction(parsed =>
@@ -53,12 +55,14 @@ internal static class ClusterCommand
             groups.AddRange(parsed.GetValue(failOver) ? ["failover"] : []);
             if (IsDefault(rows) && !parsed.GetValue(peers)!.Contains("etcd"))
             {
-                groups.Remove("service");
+                groups.RemoveAll(static group => group is "service" or "typed-service");
             }
 
             return run(new ClusterOptions
             {
-                Rows = RowCatalog.Select(groups, Of(payload, [16]), Of(inFlight, [1, 64]), Of(processes, [3]), parsed.GetValue(full)),
+                Rows = RowCatalog.Select(
+                    groups, Of(payload, [16]), Of(inFlight, [1, 64]), Of(processes, [3]), Of(keys, [10_000]), parsed.GetValue(rates)!,
+                    parsed.GetValue(full)),
                 Rounds = Of(rounds, 1),
                 Trials = Of(trials, 2),
                 ElectionTimeout = TimeSpan.FromMilliseconds(parsed.GetValue(election)),
@@ -66,7 +70,7 @@ internal static class ClusterCommand
                 Peers = parsed.GetValue(peers)!,
                 Etcd = parsed.GetValue(etcd)?.FullName,
                 GoPath = parsed.GetValue(goPath)?.FullName,
-                Jit = parsed.GetValue(jit) || parsed.GetValue(baseline) is not null,
+                Jit = parsed.GetValue(jit),
                 PlainText = parsed.GetValue(plainText),
                 Baseline = parsed.GetValue(baseline),
                 Csv = parsed.GetValue(csv),

@@ -38,9 +38,12 @@ internal sealed record ClusterOptions
 
     public string? GoPath { get; init; }
 
-    public bool HasServiceRow => Rows.Any(static row => row.Kind == RowKind.Service);
+    public bool HasServiceRow => Rows.Any(static row => row.IsService);
 
-    public bool HasLibraryRows => Rows.Any(static row => row.Kind != RowKind.Service);
+    public bool HasLibraryRows => Rows.Any(static row => row.IsRaw);
+
+    /// <summary>A large state has snapshots less often, and a measurement must include one on each node.</summary>
+    public TimeSpan TimeOf(Row row) => row.Keys > 100_000 ? 3 * Time : Time;
 
     public int TrialsOf(Row row) => row.Kind switch
     {

@@ -1,7 +1,7 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using NexaLoak.Benchmarks.Cluster.Floor;
 using NexaLoak.Benchmarks.Cluster.Measuring;
-using NexaLoak.Benchmarks.Cluster.Own;
 using NexaLoak.Benchmarks.Cluster.Peers;
 using NexaLoak.Benchmarks.Cluster.Workload;
 
@@ -56,7 +56,8 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
 
                 return;
             }
-            catch (Exception e) when (e is InvalidOperationException or IOException or HttpRequestException or TimeoutException)
+            catch (Exception e) when (e is InvalidOperationException or IOException or SocketException or HttpRequestException
+                or TimeoutException)
             {
                 Console.WriteLine($"  {system.Name} failed in attempt {attempt + 1} of {MaxAttempts}: {e.Message}");
             }
@@ -73,7 +74,7 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
 
     private async Task<Sample> LoadAsync(ISystem system, ClusterSetup setup, int round)
     {
-        Row row = setup.Row.Kind == RowKind.FixedRate ? setup.Row with { Rate = HalfOfBestRate(setup.Row, round) } : setup.Row;
+        Row row = setup.Row;
         await using ICluster cluster = await system.StartAsync(setup);
         await cluster.WriteOnceAsync();
         double appliedAtStart = (await cluster.UsageAsync()).Applied;
@@ -81,7 +82,7 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
         Usage before = await cluster.UsageAsync();
 
         // The floor has no log or snapshots, so it is steady from the start.
-        LoadResult result = await cluster.LoadAsync(row, system is FloorSystem ? options.Time / 5 : options.Time);
+        LoadResult result = await cluster.LoadAsync(row, system is FloorSystem ? options.Time / 5 : options.TimeOf(row));
         Usage used = await cluster.UsageAsync() - before;
         if (result.Failed > 0 || result.Answered == 0)
         {
@@ -97,18 +98,10 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
         double count = result.Answered;
         return new Sample(
             system.Name, setup.Row, round, result.P50, count / result.Seconds, result.P99,
-            used.Processor.TotalMicroseconds / count, used.Syncs / count, used.Messages / count, used.Snapshots);
-    }
-
-    /// <summary>Half of the highest throughput of any peer in this round. Without peers, half of our own.</summary>
-    private int HalfOfBestRate(Row row, int round)
-    {
-        Sample[] writes = [.. _samples.Where(s => s.Round == round && s.Row.Kind == RowKind.Write && s.Row.Payload == row.Payload)];
-        Sample best =
-            writes.Where(static sample => PeerCatalog.Names.Contains(sample.System)).MaxBy(static sample => sample.Rate)
-            ?? writes.Where(static sample => sample.System == OwnSystem.Name).MaxBy(static sample => sample.Rate)
-            ?? throw new InvalidOperationException("No write throughput was measured, from which to derive the rate.");
-        return (int)Math.Ceiling(best.Rate / 2);
+            used.Processor.TotalMicroseconds / count, used.Syncs / count, used.Messages / count, used.Snapshots)
+        {
+            PeakMemory = cluster.PeakMemory,
+        };
     }
 
     private async Task<Sample[]> FailOverAsync(Library library, ClusterSetup setup, int round)

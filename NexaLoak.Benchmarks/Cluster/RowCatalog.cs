@@ -5,13 +5,25 @@ namespace NexaLoak.Benchmarks.Cluster;
 /// <summary>The groups of rows that <c>--rows</c> selects.</summary>
 internal static class RowCatalog
 {
-    public static string[] Names { get; } = ["writes", "reads", "leases", "service", "latency", "links", "failover"];
+    public static string[] Names { get; } =
+    ["writes", "typed", "reads", "leases", "service", "typed-service", "latency", "links", "failover"];
 
     /// <summary>The groups in the published results. No peer is measured with leases.</summary>
     public static string[] Published { get; } = [.. Names.Except(["leases"])];
 
+    /// <summary>The row that typed writes are compared with.</summary>
+    public static Row RawWrites { get; } = new(RowKind.Write, Payload: 16, InFlight: 64);
+
     /// <summary>A full run measures single writes with the first payload only, because the size hardly affects them.</summary>
-    public static Row[] Select(IEnumerable<string> groups, int[] payloads, int[] inFlight, int[] processes, bool isFullRun)
+    public static Row[] Select(
+        IEnumerable<string> groups,
+        int[] payloads,
+        int[] inFlight,
+        int[] processes,
+        int[] keys,
+        int[] rates,
+        bool isFullRun
+    )
     {
         int readers = inFlight.Order().ElementAt(inFlight.Length / 2);
         return [.. groups.SelectMany(RowsOf).Distinct().OrderBy(static row => row.Kind)];
@@ -26,9 +38,14 @@ internal static class RowCatalog
                 select new Row(RowKind.Write, count, bytes, clients),
                 "reads" => processes.Select(count => new Row(RowKind.Read, count, InFlight: readers)),
                 "leases" => processes.Select(count => new Row(RowKind.LeaseRead, count, InFlight: readers)),
-                "service" => [new(RowKind.Service, Payload: 16, InFlight: 64)],
-                // The rate derives from the maximum throughput.
-                "latency" => [new(RowKind.Write, 3, payloads[0], inFlight.Max()), new(RowKind.FixedRate, 3, payloads[0])],
+                "typed" => [RawWrites, .. keys.Select(static count => RawWrites with { Kind = RowKind.TypedWrite, Keys = count })],
+                "service" => [RawWrites with { Kind = RowKind.Service, Keys = 1 }],
+                "typed-service" => keys.Select(static count => RawWrites with { Kind = RowKind.TypedService, Keys = count }),
+                "latency" =>
+                [
+                    .. rates.Select(rate => new Row(RowKind.FixedRate, 3, payloads[0], Rate: rate)),
+                    new(RowKind.FixedRate, 3, payloads[0], Rate: rates.Max()) { HasSnapshots = false },
+                ],
                 "links" =>
                 [
                     new(RowKind.DelayedWrite, 3, 1024, 1024, RoundTrip: 2),

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.InteropServices;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Benchmarks.Transfers;
 
@@ -27,6 +28,16 @@ internal sealed class NodeProcess : IDisposable
         {
             _process.Refresh();
             return _process.TotalProcessorTime;
+        }
+    }
+
+    /// <summary>The most resident memory that it has used, in bytes.</summary>
+    public long PeakMemory
+    {
+        get
+        {
+            _process.Refresh();
+            return _process.PeakWorkingSet64;
         }
     }
 
@@ -90,8 +101,15 @@ internal sealed class NodeProcess : IDisposable
     }
 
     public async Task<string> ReadAsync()
-        => await _process.StandardOutput.ReadLineAsync()
-            ?? throw new InvalidOperationException($"The measurement failed: node {Id} has ended; its last words are above.");
+    {
+        if (await _process.StandardOutput.ReadLineAsync() is { } line)
+        {
+            return line;
+        }
+
+        await _process.WaitForExitAsync();
+        throw new InvalidOperationException($"Node {Id} ended with {ExitStatus.Describe(_process.ExitCode)}. Its errors are above.");
+    }
 
     [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static extern int Kill(int process, int signal);

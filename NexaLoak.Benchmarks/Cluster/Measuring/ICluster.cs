@@ -5,6 +5,9 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// <summary>A running cluster of three nodes.</summary>
 internal interface ICluster : IAsyncDisposable
 {
+    /// <inheritdoc cref="Sample.PeakMemory"/>
+    double PeakMemory => double.NaN;
+
     /// <summary>Completes when a write that began after the call is committed, however long there is no leader.</summary>
     Task WriteOnceAsync();
 

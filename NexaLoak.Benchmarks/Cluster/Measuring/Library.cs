@@ -10,7 +10,7 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 internal sealed record Library(string Name, string Promise, bool HasLeases, params IReadOnlyList<string> Command) : ISystem
 {
     /// <inheritdoc/>
-    public bool Has(Row row) => row.Kind != RowKind.Service && (row.Kind != RowKind.LeaseRead || HasLeases);
+    public bool Has(Row row) => row.IsRaw && (row.Kind != RowKind.LeaseRead || HasLeases);
 
     /// <inheritdoc/>
     public async Task<ICluster> StartAsync(ClusterSetup setup) => await ProcessCluster.StartAsync(setup, Command);

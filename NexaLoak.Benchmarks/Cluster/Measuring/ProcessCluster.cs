@@ -11,6 +11,9 @@ internal sealed class ProcessCluster : ICluster
     private readonly List<NodeProcess> _nodes = [];
     private readonly List<DelayProxy> _proxies = [];
 
+    /// <inheritdoc/>
+    public double PeakMemory => _nodes.Max(static node => node.PeakMemory);
+
     /// <summary>Starts the processes, all at once.</summary>
     public static async Task<ProcessCluster> StartAsync(ClusterSetup setup, IReadOnlyList<string> command)
     {

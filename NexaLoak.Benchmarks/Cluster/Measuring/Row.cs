@@ -6,9 +6,19 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// <param name="Payload">Bytes of a command.</param>
 /// <param name="InFlight">Concurrent requests.</param>
 /// <param name="RoundTrip">Added round-trip time between the nodes, in milliseconds.</param>
-/// <param name="Rate">Requests per second for <see cref="RowKind.FixedRate"/>, once it is known.</param>
+/// <param name="Rate">Requests per second for <see cref="RowKind.FixedRate"/>.</param>
 internal sealed record Row(RowKind Kind, int Processes = 3, int Payload = 0, int InFlight = 1, int RoundTrip = 0, int Rate = 0)
 {
+    /// <summary>The size of a typed state or of a service.</summary>
+    public int Keys { get; init; }
+
+    public bool HasSnapshots { get; init; } = true;
+
+    public bool IsService => Kind is RowKind.Service or RowKind.TypedService;
+
+    /// <summary>The row uses the state machine that all libraries share.</summary>
+    public bool IsRaw => !IsService && Kind != RowKind.TypedWrite;
+
     /// <summary>Each sample is the duration of one event.</summary>
     public bool IsSingle => Kind is RowKind.Start or RowKind.FailOver or RowKind.SilentFailOver;
 
@@ -18,7 +28,7 @@ internal sealed record Row(RowKind Kind, int Processes = 3, int Payload = 0, int
     public bool IsRead => Kind is RowKind.Read or RowKind.LeaseRead;
 
     /// <summary>Few clients would not reach the usual interval within a measurement.</summary>
-    public int SnapshotEntries => Kind == RowKind.Write && InFlight < 64 ? 5_000 : 100_000;
+    public int SnapshotEntries => !HasSnapshots ? int.MaxValue : Kind == RowKind.Write && InFlight < 64 ? 5_000 : 100_000;
 
     public override string ToString()
     {
@@ -27,8 +37,10 @@ internal sealed record Row(RowKind Kind, int Processes = 3, int Payload = 0, int
             RowKind.Write => $"writes of {Payload} B, {InFlight} in flight",
             RowKind.Read => $"linearizable reads, {InFlight} in flight",
             RowKind.LeaseRead => $"lease reads, {InFlight} in flight",
-            RowKind.Service => $"key-value service, {InFlight} writes in flight",
-            RowKind.FixedRate => "p99 write latency at a fixed rate",
+            RowKind.TypedWrite => $"typed writes, {Keys:N0} keys",
+            RowKind.Service => "key-value sample, one key",
+            RowKind.TypedService => $"service with sessions, {Keys:N0} keys",
+            RowKind.FixedRate => $"p99 at {Rate:N0} writes/s{(HasSnapshots ? "" : ", no snapshots")}",
             RowKind.DelayedWrite => $"median write latency, {RoundTrip} ms round trip",
             RowKind.Start => "first write after startup",
             RowKind.FailOver => "failover, leader killed",

@@ -6,6 +6,9 @@ internal enum RowKind
     /// <summary>Commands, until they are committed and applied.</summary>
     Write,
 
+    /// <summary>Commands of a typed state machine, through a session.</summary>
+    TypedWrite,
+
     /// <summary>Linearizable reads, each confirmed by a round of messages.</summary>
     Read,
 
@@ -14,6 +17,9 @@ internal enum RowKind
 
     /// <summary>Writes to a key-value service over the network.</summary>
     Service,
+
+    /// <summary>The same with sessions and many keys.</summary>
+    TypedService,
 
     /// <summary>Writes that arrive at a fixed rate.</summary>
     FixedRate,

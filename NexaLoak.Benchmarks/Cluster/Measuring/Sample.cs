@@ -16,6 +16,9 @@ internal sealed record Sample(
     string System, Row Row, int Round, double P50, double Rate = double.NaN, double P99 = double.NaN, double Processor = double.NaN,
     double Syncs = double.NaN, double Messages = double.NaN, double Snapshots = double.NaN, int Repeated = 0)
 {
+    /// <summary>The most resident memory that any node has used, in bytes.</summary>
+    public double PeakMemory { get; init; } = double.NaN;
+
     /// <summary>What the row compares.</summary>
     public double Value => Row switch { { Kind: RowKind.FixedRate } => P99, { IsTime: true } => P50, _ => Rate };
 }

@@ -12,48 +12,63 @@ internal static class OwnSystem
 {
     public const string Name = "Raft.Core";
 
-    private const string Program = "NexaLoak.Benchmarks.dll";
+    private const string Baseline = "baseline";
     private const string Promise = "synced on a majority; mutual TLS";
 
     /// <summary>Builds what the options ask for.</summary>
     public static async Task<IReadOnlyList<ISystem>> PrepareAsync(ClusterOptions options)
     {
-        List<ISystem> systems = options.HasLibraryRows ? await PrepareLibrariesAsync(options) : [];
-        if (options.HasServiceRow)
+        string? baseline = options.Baseline is { } path ? FindCheckout(path) : null;
+        List<ISystem> systems = [];
+        if (options.Rows.Any(static row => row.Kind != RowKind.Service))
         {
-            await PeerTools.RequireAsync("nghttp2-client", ServiceCluster.Client);
-            string folder = await PeerTools.PublishAsync("../../docs/samples/KeyValue", native: false);
-            systems.Add(new SampleService(Path.Combine(folder, "KeyValue.dll")));
+            string[] command = await BuildNodeAsync(options.Jit, checkout: null);
+            systems.AddRange(new Library(Name, Promise, HasLeases: true, command), new TypedSystem(command), new TypedService(command));
+            if (options.PlainText)
+            {
+                systems.Add(new Library("no-tls", "synced on a majority; plaintext", HasLeases: true, [.. command, OwnNode.PlainText]));
+            }
+
+            if (baseline is not null)
+            {
+                systems.Add(new Library(Baseline, Promise, HasLeases: true, await BuildNodeAsync(options.Jit, baseline)));
+            }
+
+            systems.Add(new FloorSystem(command));
+        }
+
+        if (options.Rows.Any(static row => row.Kind == RowKind.Service))
+        {
+            systems.Add(await BuildSampleAsync(Name, checkout: null));
+            if (baseline is not null)
+            {
+                systems.Add(await BuildSampleAsync(Baseline, baseline));
+            }
         }
 
         return systems;
     }
 
-    private static async Task<List<ISystem>> PrepareLibrariesAsync(ClusterOptions options)
+    private static async Task<string[]> BuildNodeAsync(bool jit, string? checkout)
     {
-        string[] command = options.Jit
-            ? CommandOf(AppContext.BaseDirectory)
-            : [Path.Combine(await PeerTools.PublishAsync("Own/Node", native: true), "own-node")];
-        List<ISystem> systems = [new Library(Name, Promise, HasLeases: true, command)];
-        if (options.PlainText)
+        string program = Path.Combine(await PeerTools.PublishAsync("Own/Node", native: !jit, checkout), "own-node");
+        return jit ? ["dotnet", $"{program}.dll"] : [program];
+    }
+
+    private static async Task<SampleService> BuildSampleAsync(string name, string? checkout) =>
+        new(name, Path.Combine(await PeerTools.PublishAsync("../../docs/samples/KeyValue", native: false, checkout), "KeyValue.dll"));
+
+    /// <summary>The path may also be that of a build inside the checkout.</summary>
+    private static string FindCheckout(string path)
+    {
+        for (string? folder = Path.GetFullPath(path); Path.Exists(folder); folder = Path.GetDirectoryName(folder))
         {
-            systems.Add(new Library("no-tls", "synced on a majority; plaintext", HasLeases: true, [.. command, OwnNode.PlainText]));
+            if (Directory.Exists(Path.Combine(folder, PeerTools.SourcesInCheckout)))
+            {
+                return folder;
+            }
         }
 
-        systems.Add(options.Baseline is { } path ? Baseline(path) : new FloorSystem(command));
-        return systems;
+        throw new OperatorException($"--baseline: {path} is not a checkout of this repository. Create one with 'git worktree add'.");
     }
-
-    /// <summary>Another build of this program, to compare the two.</summary>
-    /// <param name="path">The program, or the folder that has it.</param>
-    private static Library Baseline(string path)
-    {
-        string folder = Path.GetFullPath(path.EndsWith(".dll", StringComparison.Ordinal) ? Path.GetDirectoryName(path)! : path);
-        return File.Exists(Path.Combine(folder, Program))
-            ? new Library("baseline", Promise, HasLeases: true, CommandOf(folder))
-            : throw new OperatorException(
-                $"--baseline: there is no {Program} in {folder}. Name the folder of another build, such as ../before/NexaLoak.Benchmarks/bin/Release/net10.0.");
-    }
-
-    private static string[] CommandOf(string folder) => ["dotnet", "exec", Path.Combine(folder, Program), "cluster", "node"];
 }

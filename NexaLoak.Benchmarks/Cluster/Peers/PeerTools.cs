@@ -9,6 +9,8 @@ internal static class PeerTools
     /// <summary>Where Debian's packages put the sources of Go's libraries.</summary>
     public const string Gocode = "/usr/share/gocode";
 
+    public const string SourcesInCheckout = "NexaLoak.Benchmarks/Cluster";
+
     /// <summary>Where the sources of the measured programs are: beside this program's own.</summary>
     private static readonly string Sources = Path.GetFullPath("../../../Cluster", AppContext.BaseDirectory);
 
@@ -35,17 +37,18 @@ internal static class PeerTools
     /// <summary>Builds a program with a tool, which runs in the folder of its sources.</summary>
     /// <param name="program">That folder, below this one's parent.</param>
     /// <param name="tool">Makes the tool's command line from where the result belongs.</param>
+    /// <param name="checkout">Another checkout to take the sources from.</param>
     /// <returns>Where the result is.</returns>
-    private static async Task<string> BuildAsync(string program, Func<string, ProcessStartInfo> tool)
+    private static async Task<string> BuildAsync(string program, Func<string, ProcessStartInfo> tool, string? checkout = null)
     {
-        string source = Path.Combine(Sources, program);
+        string source = Path.Combine(checkout is null ? Sources : Path.Combine(checkout, SourcesInCheckout), program);
         if (!Directory.Exists(source))
         {
             throw new PeerMissingException($"Its sources are not in {source}: run the benchmark with 'dotnet run' from the repository.");
         }
 
         Console.WriteLine($"building {Path.GetFileName(program)}");
-        string target = Path.Combine(AppContext.BaseDirectory, "built", Path.GetFileName(program));
+        string target = Path.Combine(AppContext.BaseDirectory, checkout is null ? "built" : "baseline", Path.GetFileName(program));
         ProcessStartInfo start = tool(target);
         start.WorkingDirectory = source;
         string output = await RunAsync(start);
@@ -63,7 +66,7 @@ internal static class PeerTools
     }
 
     /// <summary>Publishes a .NET program, and returns its folder.</summary>
-    public static async Task<string> PublishAsync(string program, bool native)
+    public static async Task<string> PublishAsync(string program, bool native, string? checkout = null)
     {
         // The runtime's packages depend on the platform. They stay out of the lock files, which are the same for all.
         string[] options = ["-c", "Release", "-v", "quiet", "-nr:false", "-p:NuGetLockFilePath=obj/publish.lock.json", "-p:RestoreLockedMode=false"];
@@ -74,7 +77,7 @@ internal static class PeerTools
             compiler = ["-r", $"linux-{RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant()}"];
         }
 
-        return await BuildAsync(program, target => new ProcessStartInfo("dotnet", ["publish", .. options, .. compiler, "-o", target]));
+        return await BuildAsync(program, target => new("dotnet", ["publish", .. options, .. compiler, "-o", target]), checkout);
     }
 
     /// <summary>Runs a program to its end, and returns its output.</summary>

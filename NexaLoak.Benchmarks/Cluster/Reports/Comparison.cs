@@ -32,6 +32,18 @@ internal sealed class Comparison(Row row, Sample[] samples)
         return ratios is [] ? null : Spread.Of(ratios);
     }
 
+    /// <summary>A system's figure divided by its figure in another row; <c>null</c> if the rows have no round in common.</summary>
+    public Spread? RelativeTo(Comparison? other, string system, Func<Sample, double> figure)
+    {
+        double[] ratios =
+        [
+            .. from own in SamplesOf(system)
+            join reference in other?.SamplesOf(system) ?? [] on own.Round equals reference.Round
+            select figure(own) / figure(reference),
+        ];
+        return ratios is [] ? null : Spread.Of(ratios);
+    }
+
     /// <summary>A system's median with its unit, or a dash.</summary>
     public string Format(string system) => Systems.Contains(system) ? Format(Value(system).Median) : "–";
 

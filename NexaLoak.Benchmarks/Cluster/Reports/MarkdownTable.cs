@@ -1,3 +1,4 @@
+using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Own;
 using NexaLoak.Benchmarks.Cluster.Peers;
 
@@ -9,10 +10,13 @@ internal static class MarkdownTable
     public static string Write(IReadOnlyList<Comparison> rows)
     {
         string[] systems = [.. rows.SelectMany(static row => row.Systems).Distinct()];
-        return Line(["row", .. systems, "speed relative to the best peer"])
-            + Line(Enumerable.Repeat("---", systems.Length + 2))
-            + string.Concat(rows.Select(row => Line([row.Row.ToString(), .. systems.Select(row.Format), Lead(row)])));
+        IEnumerable<string[]> lines = rows.Where(static row => row.Row.Kind != RowKind.TypedWrite)
+            .Select(string[] (row) => [row.Row.ToString(), .. systems.Select(row.Format), Lead(row)]);
+        return Write(["row", .. systems, "speed relative to the best peer"], lines) + TypedTable.Write(rows);
     }
+
+    public static string Write(string[] head, IEnumerable<string[]> lines) =>
+        Line(head) + Line(Enumerable.Repeat("---", head.Length)) + string.Concat(lines.Select(Line));
 
     private static string Lead(Comparison row) => row.Lead(OwnSystem.Name, PeerCatalog.Names)?.ToString("0.00") ?? "–";
 

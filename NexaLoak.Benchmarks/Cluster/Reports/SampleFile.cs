@@ -8,7 +8,7 @@ internal static class SampleFile
 {
     public const string Head =
         "system,kind,processes,payload_bytes,in_flight,round,per_second,p50_us,p99_us,processor_us,syncs,messages,repeated,"
-        + "snapshots,round_trip_ms";
+        + "snapshots,round_trip_ms,keys,fixed_rate,has_snapshots,peak_memory_bytes";
 
     public static string Line(Sample sample)
     {
@@ -17,6 +17,7 @@ internal static class SampleFile
         [
             row.Processes, row.Payload, row.InFlight, sample.Round, sample.Rate, sample.P50, sample.P99, sample.Processor,
             sample.Syncs, sample.Messages, sample.Repeated, sample.Snapshots, row.RoundTrip,
+            row.Keys, row.Rate, row.HasSnapshots ? 1 : 0, sample.PeakMemory,
         ];
         return string.Join(',', [sample.System, row.Kind.ToString(), .. values.Select(Format)]);
     }

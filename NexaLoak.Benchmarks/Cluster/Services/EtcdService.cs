@@ -1,21 +1,30 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using NexaLoak.Benchmarks.Cluster.Measuring;
+using NexaLoak.Benchmarks.Cluster.Workload;
 
 namespace NexaLoak.Benchmarks.Cluster.Services;
 
 /// <summary>etcd, through its gRPC API.</summary>
 internal sealed class EtcdService(string program, string version) : Service
 {
+    private const int MaxPutsPerTransaction = 128;
+
     public override string Name => "etcd";
 
     public override string Promise => $"{version}: synced on a majority, versions in a database on disk; plaintext";
 
-    public override string[] CommandLine(int node, string data, string clientUrl, string[] peerUrls) =>
+    public override (string Name, string Value)[] WriteHeaders =>
+        [(":method", "POST"), ("content-type", "application/grpc"), ("te", "trailers")];
+
+    public override bool Has(Row row) => row.IsService;
+
+    public override string[] CommandLine(ClusterSetup setup, int node, string clientUrl, string[] peerUrls) =>
         [
             program,
             $"--name=n{node}",
-            $"--data-dir={data}",
+            $"--data-dir={setup.Folder}/node{node}",
             "--log-level=fatal",
             "--logger=zap",
             $"--listen-client-urls={clientUrl}",
@@ -27,15 +36,19 @@ internal sealed class EtcdService(string program, string version) : Service
             "--quota-backend-bytes=8589934592",
         ];
 
-    public override string[] WriteRequest(string url, string value, string folder)
+    public override (string Path, byte[] Body) WriteRequest(string key)
     {
-        // A PutRequest with the key "k", in a gRPC frame. Each length must fit one byte.
-        ArgumentOutOfRangeException.ThrowIfGreaterThan(value.Length, sbyte.MaxValue);
-        byte[] message = [0x0a, 1, (byte)'k', 0x12, (byte)value.Length, .. Encoding.ASCII.GetBytes(value)];
-        string body = Path.Combine(folder, "request");
-        File.WriteAllBytes(body, [0, 0, 0, 0, (byte)message.Length, .. message]);
-        return ["-H", "content-type: application/grpc", "-H", "te: trailers", "-d", body, $"{url}/etcdserverpb.KV/Put"];
+        // A PutRequest in a gRPC frame. Each length fits one byte.
+        byte[] message = Encoding.ASCII.GetBytes($"\x0a{(char)key.Length}{key}\x12{(char)KeySequence.Value.Length}{KeySequence.Value}");
+        return ("/etcdserverpb.KV/Put", [0, 0, 0, 0, (byte)message.Length, .. message]);
     }
+
+    public override Task FillAsync(HttpClient http, string url, IEnumerable<string> keys) =>
+        Parallel.ForEachAsync(
+            keys.Select(static key => $$"""{"requestPut":{{PutJson(key)}}}""").Chunk(MaxPutsPerTransaction),
+            new ParallelOptions { MaxDegreeOfParallelism = 16 },
+            async (puts, _) => await PostAsync(http, $"{url}/v3/kv/txn", $$"""{"success":[{{string.Join(',', puts)}}]}""")
+        );
 
     public override async Task<bool> LeadsAsync(HttpClient http, int node, string url)
     {
@@ -43,11 +56,15 @@ internal sealed class EtcdService(string program, string version) : Service
         return (string?)status["leader"] == (string?)status["header"]!["member_id"];
     }
 
-    public override async Task<double> WriteAsync(HttpClient http, string url)
+    public override async Task<double> WriteAsync(HttpClient http, string url, string key)
     {
-        JsonNode reply = await PostAsync(http, $"{url}/v3/kv/put", """{"key":"aw==","value":"dg=="}""");
+        JsonNode reply = await PostAsync(http, $"{url}/v3/kv/put", PutJson(key));
         return double.Parse((string)reply["header"]!["revision"]!, CultureInfo.InvariantCulture);
     }
+
+    private static string PutJson(string key) => $$"""{"key":"{{Base64(key)}}","value":"{{Base64(KeySequence.Value)}}"}""";
+
+    private static string Base64(string text) => Convert.ToBase64String(Encoding.ASCII.GetBytes(text));
 
     private static async Task<JsonNode> PostAsync(HttpClient http, string url, string body)
     {

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Benchmarks.Cluster.Services;
 
@@ -7,26 +8,34 @@ namespace NexaLoak.Benchmarks.Cluster.Services;
 internal sealed class ServerProcess : IDisposable
 {
     // Ctrl-C reaches this shell too, and must not keep it from its duty.
+    // It kills the server when its input ends, and exits with the server's exit code.
     private const string Guard = """
         trap '' INT TERM HUP
         "$@" </dev/null >"$0" 2>&1 &
-        echo $!
-        cat
-        kill -9 $! 2>/dev/null
+        server=$!
+        echo $server
+        exec 3<&0 2>/dev/null
+        { read -r _ <&3; kill -9 $server; } &
+        wait $server
+        code=$?
+        kill -9 $!
+        exit $code
         """;
 
     private readonly Process _guard;
-    private readonly Process _server;
+    private readonly int _id;
     private readonly string _log;
 
-    private ServerProcess(Process guard, Process server, string log) => (_guard, _server, _log) = (guard, server, log);
+    private ServerProcess(Process guard, int id, string log) => (_guard, _id, _log, Exited) = (guard, id, log, guard.WaitForExitAsync());
+
+    public Task Exited { get; }
 
     public TimeSpan ProcessorTime
     {
         get
         {
-            _server.Refresh();
-            return _server.TotalProcessorTime;
+            using var server = Process.GetProcessById(_id);
+            return server.TotalProcessorTime;
         }
     }
 
@@ -41,23 +50,22 @@ internal sealed class ServerProcess : IDisposable
         start.Environment["TMPDIR"] = Path.GetDirectoryName(log);
         Process guard = Process.Start(start)!;
         string id = (await guard.StandardOutput.ReadLineAsync())!;
-        return new ServerProcess(guard, Process.GetProcessById(int.Parse(id, CultureInfo.InvariantCulture)), log);
+        return new ServerProcess(guard, int.Parse(id, CultureInfo.InvariantCulture), log);
     }
 
     public void ThrowIfExited()
     {
-        if (_server.HasExited)
+        if (_guard.HasExited)
         {
-            throw new InvalidOperationException($"A server has exited: {string.Join('\n', File.ReadLines(_log).TakeLast(10))}");
+            string output = string.Join('\n', File.ReadLines(_log).TakeLast(10));
+            throw new InvalidOperationException($"A server ended with {ExitStatus.Describe(_guard.ExitCode)}: {output}");
         }
     }
 
     public void Dispose()
     {
-        _server.Kill();
         _guard.StandardInput.Close();
         _guard.WaitForExit();
         _guard.Dispose();
-        _server.Dispose();
     }
 }

@@ -9,18 +9,23 @@ internal abstract class Service : ISystem
 
     public abstract string Promise { get; }
 
-    public bool Has(Row row) => row.Kind == RowKind.Service;
+    /// <summary>The headers of every write, beginning with <c>:method</c>.</summary>
+    public abstract (string Name, string Value)[] WriteHeaders { get; }
 
-    public Task<ICluster> StartAsync(ClusterSetup setup) => ServiceCluster.StartAsync(this, setup.Folder);
+    public abstract bool Has(Row row);
+
+    public Task<ICluster> StartAsync(ClusterSetup setup) => ServiceCluster.StartAsync(this, setup);
 
     /// <summary>The program and arguments of a node, counted from 0.</summary>
-    public abstract string[] CommandLine(int node, string data, string clientUrl, string[] peerUrls);
+    public abstract string[] CommandLine(ClusterSetup setup, int node, string clientUrl, string[] peerUrls);
 
-    /// <summary>The arguments with which h2load writes a value.</summary>
-    public abstract string[] WriteRequest(string url, string value, string folder);
+    public abstract (string Path, byte[] Body) WriteRequest(string key);
+
+    /// <summary>Creates the keys, unless the first write has done so.</summary>
+    public virtual Task FillAsync(HttpClient http, string url, IEnumerable<string> keys) => Task.CompletedTask;
 
     public abstract Task<bool> LeadsAsync(HttpClient http, int node, string url);
 
     /// <summary>Writes a value, and returns the position that the service gave it. Each write advances the position by one.</summary>
-    public abstract Task<double> WriteAsync(HttpClient http, string url);
+    public abstract Task<double> WriteAsync(HttpClient http, string url, string key);
 }

@@ -6,8 +6,14 @@ internal interface IMeasuredNode
     /// <summary>This node leads.</summary>
     bool Leads { get; }
 
-    /// <summary>Its state machine; <c>null</c> for the bare streams.</summary>
+    /// <summary>The raw state machine; <c>null</c> for the bare streams and for a typed node.</summary>
     KeyValueState? State { get; }
+
+    /// <summary>Commands applied so far; negative without a state machine.</summary>
+    long Applied => State?.Applied ?? -1;
+
+    /// <summary>Snapshots begun so far; negative without a state machine.</summary>
+    long Snapshots => State?.Snapshots ?? -1;
 
     /// <summary>Syncs of the disk so far; negative where they can't be counted.</summary>
     long Syncs { get; }

@@ -29,13 +29,7 @@ internal static class NodeCommands
         {
             ["leads"] => [node.Leads ? 1 : 0],
             ["try"] => [node.Leads && await node.WriteAsync(new byte[16]) ? 1 : 0],
-            ["counts"] =>
-            [
-                nodes.Sum(static node => node.Syncs),
-                nodes.Sum(static node => node.Messages),
-                node.State?.Snapshots ?? -1,
-                node.State?.Applied ?? -1,
-            ],
+            ["counts"] => [nodes.Sum(static node => node.Syncs), nodes.Sum(static node => node.Messages), node.Snapshots, node.Applied],
             [string verb, string bytes, string amount, string milliseconds] => await LoadAsync(
                 node,
                 verb,

@@ -37,6 +37,24 @@ internal sealed class ClusterMethodTests
     }
 
     [Test]
+    public void Two_rows_are_compared_within_each_round()
+    {
+        Comparison typed = Rounds(new(RowKind.TypedWrite), (1, 10), (2, 999), (3, 300));
+        Comparison raw = Rounds(new(RowKind.Write), (1, 40), (3, 400));
+        Assert.That(typed.RelativeTo(raw, "ours", static sample => sample.Rate), Is.EqualTo(new Spread(0.5, 0.25, 0.75)));
+
+        static Comparison Rounds(Row row, params (int Round, double Rate)[] rounds) =>
+            new(row, [.. rounds.Select(round => new Sample("ours", row, round.Round, 0, round.Rate))]);
+    }
+
+    [Test]
+    public void The_writes_reach_every_key_before_one_repeats()
+    {
+        var keys = new KeySequence(10_000);
+        Assert.That(keys.All.Select(_ => keys.Next()).Order().ToArray(), Is.EqualTo(keys.All.Order().ToArray()));
+    }
+
+    [Test]
     public void Failover_is_compared_by_the_median_trial_and_less_is_better()
     {
         var row = new Row(RowKind.SilentFailOver);

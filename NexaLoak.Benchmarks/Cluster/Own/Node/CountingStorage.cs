@@ -8,6 +8,9 @@ internal sealed class CountingStorage(IRaftStorage inner) : IRaftStorage, IStora
 {
     private IStorageListener? _listener;
     private long _syncs;
+    private long _snapshots;
+
+    public long Snapshots => Interlocked.Read(ref _snapshots);
 
     public long Syncs => Interlocked.Read(ref _syncs);
 
@@ -35,7 +38,11 @@ internal sealed class CountingStorage(IRaftStorage inner) : IRaftStorage, IStora
     /// <inheritdoc/>
     public void WriteStateRecord(ReadOnlySpan<byte> record) => inner.WriteStateRecord(record);
 
-    public ISnapshotWriter CreateSnapshot() => inner.CreateSnapshot();
+    public ISnapshotWriter CreateSnapshot()
+    {
+        Interlocked.Increment(ref _snapshots);
+        return inner.CreateSnapshot();
+    }
 
     /// <inheritdoc/>
     public Stream OpenSnapshot(SnapshotMetadata snapshot) => inner.OpenSnapshot(snapshot);

@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Benchmarks.Cluster.Workload;
 using Raft.Core.Consensus;
+using Raft.Core.Hosting;
 using Raft.Core.Node;
 using Raft.Core.Node.Snapshots;
 using Raft.Core.StateMachine;
@@ -36,15 +37,20 @@ internal sealed class OwnNode(IRaft raft, KeyValueState state, CountingStorage s
     /// <param name="args">Those of <see cref="NodeArguments"/>, after <see cref="PlainText"/> where the nodes talk without TLS.</param>
     public static async Task<int> RunAsync(string[] args)
     {
-        if (args[0] == StreamFloor.Name)
+        switch (args[0])
         {
-            return await StreamFloor.RunAsync(args[1..]);
+            case StreamFloor.Name:
+                return await StreamFloor.RunAsync(args[1..]);
+            case TypedNode.Embedded:
+                return await TypedNode.RunAsync(args[1], NodeArguments.Read(args[2..]));
+            case TypedNode.Service:
+                return await TypedNode.ServeAsync(args[1], args[2], NodeArguments.Read(args[3..]));
         }
 
         bool tls = args[0] != PlainText;
         var arguments = NodeArguments.Read(tls ? args : args[1..]);
         using var sent = new SentMessages();
-        WebApplication[] applications = [.. arguments.Ids.Select(id => Build(id, arguments, tls))];
+        WebApplication[] applications = [.. arguments.Ids.Select(id => CreateBuilder(id, arguments, tls, isTyped: false).Build())];
         await Task.WhenAll(applications.Select(static application => application.StartAsync()));
 
         // The count is the process's: the first node tells it for all.
@@ -85,13 +91,13 @@ internal sealed class OwnNode(IRaft raft, KeyValueState state, CountingStorage s
         }
     }
 
-    private static WebApplication Build(int id, NodeArguments arguments, bool tls)
+    public static WebApplicationBuilder CreateBuilder(int id, NodeArguments arguments, bool tls, bool isTyped)
     {
         // Like the peers, the node neither reads nor watches configuration files.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
         builder.Services.AddRoutingCore();
-        builder.Services.AddRaft(options =>
+        IRaftBuilder node = builder.Services.AddRaft(options =>
         {
             options.ClusterId = LocalCluster.Id;
             options.NodeId = (ulong)id;
@@ -108,7 +114,7 @@ internal sealed class OwnNode(IRaft raft, KeyValueState state, CountingStorage s
             }
 
             options.Listen = arguments.Listen[id - 1];
-            options.Snapshots = new SnapshotPolicy { Entries = (ulong)arguments.SnapshotEntries, Bytes = long.MaxValue };
+            options.Snapshots = isTyped ? new() : new SnapshotPolicy { Entries = (ulong)arguments.SnapshotEntries, Bytes = long.MaxValue };
             options.Transport.AllowPlaintextOnLoopback = !tls;
             options.TickInterval = arguments.ElectionTimeout / ElectionTicks;
             options.Consensus = options.Consensus with
@@ -120,9 +126,15 @@ internal sealed class OwnNode(IRaft raft, KeyValueState state, CountingStorage s
         }).UseGrpcTransport();
         string data = Path.Combine(arguments.Folder, $"node{id}");
         builder.Services.AddSingleton<IRaftStorage>(_ => new CountingStorage(FasterRaftStorage.Open(new FasterStorageOptions { Directory = data })));
-        builder.Services.AddSingleton<KeyValueState>().AddSingleton<IStateMachine, OwnStateMachine>();
-        WebApplication application = builder.Build();
-        application.MapRaft();
-        return application;
+        if (isTyped)
+        {
+            node.UseSessions<TypedStore>();
+        }
+        else
+        {
+            builder.Services.AddSingleton<KeyValueState>().AddSingleton<IStateMachine, OwnStateMachine>();
+        }
+
+        return builder;
     }
 }
