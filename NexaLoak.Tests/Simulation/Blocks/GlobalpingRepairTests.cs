@@ -123,6 +123,19 @@ internal sealed class GlobalpingRepairTests
     }
 
     [Test]
+    public void A_freeze_of_servers_at_several_providers_orders_none()
+    {
+        using var run = new BlockRun(Usual);
+        int servers = run.World.Servers.Count;
+        Begin(run, BlockKind.FreezeAll, isEverywhere: true);
+
+        run.Run(Hour);
+
+        Assert.That((run.World.Servers.Count, run.World.Fleet.Machines.Machines.Count), Is.EqualTo((servers, 0)), run.Timeline);
+        Assert.That(StatusOf(run), Does.Contain("stalled by DPI"));
+    }
+
+    [Test]
     public void Routine_rounds_leave_half_of_the_quota()
     {
         using var run = new BlockRun(Usual with { Countries = "IR,RU,CN" });

@@ -120,10 +120,19 @@ internal static class BanJudge
         && Diagnosis.IsTested(fleet, node)
         && cut.Any(network =>
             network.IsCutOff
+            && !FreezesSeveralProviders(fleet, network)
             && network.Servers[node.Name].Reach is { BadRounds: > 0 } reach
             && !NewerThan(fleet, reach.SinceUnixMs).Any(other => other != node || !isWidespread)
         )
         && !BanRepairs.IsUnderWay(fleet, node);
+
+    // Such a freeze applies to foreign servers in general, so no new one would escape it.
+    private static bool FreezesSeveralProviders(FleetData fleet, NetworkDiagnosis network)
+    {
+        string[] frozen =
+            [.. network.Servers.Where(one => one.Value.Cause == BlockCause.Freeze).Select(one => fleet.Nodes[one.Key].Address)];
+        return frozen.Any(address => !Diagnosis.ShareProvider(address, frozen[0]));
+    }
 
     // One a day, so that a small network that blocks every address does not use up the spares.
     private static bool MayTrySpare(FleetData fleet, FleetNode node, long nowUnixMs) =>
