@@ -52,6 +52,7 @@ public sealed partial class ArchitectureTests
     private static readonly Dictionary<string, string[]> FeatureMayKnow = new()
     {
         ["Features.Alerts"] = ["Features.Access"],
+        ["Features.Bans.Freezes"] = ["Features.Subscriptions", "Features.Vpn"],
         ["Features.Dns"] = ["Features.Vpn.Impact"],
         ["Features.Health"] = ["Features.Users", "Features.Vpn"],
         ["Features.Mesh"] = ["Compatibility.EtherGuard"],

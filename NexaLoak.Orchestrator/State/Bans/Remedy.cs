@@ -35,7 +35,7 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             "a relay",
             Message.Of("advice_freeze",
                 $"Relay users through a server that they reach with {Advised.EnableRelay():enable}, or use a server at another provider. "
-                    + $"Users who have a Hysteria2 entry can try it meanwhile: apps do not leave a stalled entry by themselves.")
+                    + $"Meanwhile, users can choose 'auto' or a Hysteria2 entry in their apps.")
         )
         {
             Bans = true,

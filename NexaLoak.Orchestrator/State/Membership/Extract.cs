@@ -59,7 +59,7 @@ internal static class Extract
             Traffic = fleet.Traffic.OnlyMark(name),
             Engine = fleet.Engine.For(name),
             Relays = RelayWatch.ToExitNode(fleet, name),
-            Bans = PageAccess(fleet.Bans) with { Bans = own.Bans.Bans, Spares = own.Bans.Spares },
+            Bans = PageAccess(fleet.Bans) with { Bans = own.Bans.Bans, Spares = own.Bans.Spares, Uses = Stalls.ToExitNode(fleet, name) },
             Mesh = FleetMesh.Extract(fleet, self.RaftId),
             Guests = FleetGuests.Extract(fleet.Guests, self.RaftId),
         };

@@ -74,6 +74,10 @@ public sealed class EngineTuningTests
     {
         root.Items("outbounds").RemoveAll(outbound => $"{outbound!["settings"]?["userLevel"]}" == "204");
         root.Part("routing").Items("rules").RemoveAll(rule => $"{rule!["domain"]}".Contains("gstatic", StringComparison.Ordinal));
+        root.Part("routing").Items("rules").RemoveAll(rule => $"{rule!["outboundTag"]}" == Probes);
+        root.Part("routing").Remove("balancers");
+        root.Items("inbounds").RemoveAll(inbound => $"{inbound!["tag"]}" == ProbeRoute.RelayTag);
+        root["api"]?["services"]!.AsArray().RemoveAll(service => $"{service}" == EngineBalancers.Service);
         JsonObject policy = root.Part("policy");
         policy.Part("levels").Remove("204");
         root.Remove("policy");

@@ -73,10 +73,11 @@ internal sealed class ConnectionSource(FleetState state, TimeProvider time) : IR
             .. uses.Where(use => use.Server != server && !Diagnosis.IsDomestic(fleet.Nodes[use.Server.Node], use.Use.Country))
                 .Select(use => use.Use),
         ];
-        if (own is not null && own.Stalled + own.Good >= Enough && Stalls(own) >= MostFail && others.Any(other => other.Good >= EnoughToCompare && Stalls(other) <= FewFail))
+        if (own is not null && Stalls.AreCommon(own) && others.Any(Stalls.AreEscaped))
         {
-            return Sight(ReachClass.Frozen, string.Create(
-                CultureInfo.InvariantCulture, $"{own.Stalled} of {own.Stalled + own.Good} connections stalled"));
+            return Sight(ReachClass.Frozen, Stalls.HasMostlyFrozenClients(own)
+                ? $"the probes of {Plural.Of((int)own.FrozenClients, "client")} stalled"
+                : string.Create(CultureInfo.InvariantCulture, $"{own.Stalled} of {own.Stalled + own.Good} connections stalled"));
         }
 
         if (own is not null && own.HalfOpen >= Enough && Fails(own) >= MostFail && others.Any(other => other.Good >= EnoughToCompare && Fails(other) <= FewFail))
@@ -90,20 +91,19 @@ internal sealed class ConnectionSource(FleetState state, TimeProvider time) : IR
             return null;
         }
 
-        bool isWell = own is not null && own.Good > 0 && Stalls(own) <= FewFail && Fails(own) <= FewFail;
+        bool isWell = own is not null && own.Good > 0 && Stalls.AreRare(own) && Fails(own) <= FewFail;
         return isWell || IsDueForTrial(fleet, server.Node, own, nowUnixMs) ? Sight(ReachClass.Ok, "") : Sight(ReachClass.Unknown, "");
 
         ReachSight Sight(ReachClass reach, string evidence) => new() { Node = server.Node, Address = server.Address, Reach = reach, Evidence = evidence };
     }
-
-    private static double Stalls(NetworkUse use) => (double)use.Stalled / Math.Max(1, use.Stalled + use.Good);
 
     private static double Fails(NetworkUse use) => (double)use.HalfOpen / Math.Max(1, use.HalfOpen + use.Clients);
 
     private static bool IsDueForTrial(FleetData fleet, string name, NetworkUse? own, long nowUnixMs)
     {
         FleetNode node = fleet.Nodes[name];
-        if (fleet.Bans.Of(node) is not { State: BanState.Standing } ban || own is { Stalled: > 0 } or { HalfOpen: > 0 })
+        if (fleet.Bans.Of(node) is not { State: BanState.Standing } ban
+            || own is { Stalled: > 0 } or { HalfOpen: > 0 } or { FrozenClients: > 0 })
         {
             return false;
         }

@@ -10,6 +10,7 @@ internal readonly record struct TcpConnection(IPEndPoint Remote)
     private const ulong Much = 65_536;
     private const int PatientBackoff = 2;
     private const uint LongSilenceMs = 3_000;
+    private const ulong HandshakeBytes = 10_000;
 
     /// <summary>Whether the user's first packet has come, and the server's answer is not confirmed.</summary>
     public bool IsHalfOpen { get; init; }
@@ -34,6 +35,9 @@ internal readonly record struct TcpConnection(IPEndPoint Remote)
 
     /// <summary>Whether it stopped in the middle of its first few packets.</summary>
     public bool IsStalled => !IsHalfOpen && Backoff >= PatientBackoff && Unconfirmed > 0 && SilentMs >= LongSilenceMs && Confirmed < Much;
+
+    /// <summary>Whether it is stuck in its first transfer. Unlike <see cref="IsStalled"/>, this justifies only a test.</summary>
+    public bool LooksFrozen => Backoff >= PatientBackoff && Unconfirmed > 0 && Confirmed < Much && Confirmed + Queued > HandshakeBytes;
 
     /// <summary>Whether it has carried more than any censor lets pass that freezes connections.</summary>
     public bool IsGood => Confirmed >= Much;

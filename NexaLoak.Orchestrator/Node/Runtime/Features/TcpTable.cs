@@ -68,6 +68,24 @@ internal static partial class TcpTable
         return open;
     }
 
+    /// <summary>The connections that <see cref="TcpConnection.LooksFrozen"/>, also those that their clients have given up.</summary>
+    /// <param name="hasClients">The local ports that matter.</param>
+    /// <exception cref="Win32Exception">The kernel does not tell.</exception>
+    public static List<TcpConnection> ReadFrozen(Func<int, bool> hasClients)
+    {
+        var frozen = new List<TcpConnection>();
+        Dump(ConnectedStates, port: 0, message =>
+        {
+            if (BinaryPrimitives.ReadUInt32LittleEndian(message[SendQueueAt..]) > 0
+                && Read(message) is { LooksFrozen: true } connection
+                && hasClients(BinaryPrimitives.ReadUInt16BigEndian(message[LocalPortAt..])))
+            {
+                frozen.Add(connection);
+            }
+        });
+        return frozen;
+    }
+
     private static void Dump(int states, int port, Action<ReadOnlySpan<byte>> add)
     {
         using var socket = new SafeFileHandle(Socket(NetlinkFamily, RawCloseOnExec, SocketDiagnostics), ownsHandle: true);

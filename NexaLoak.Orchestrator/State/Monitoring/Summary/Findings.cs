@@ -71,6 +71,7 @@ internal static class Findings
             .. VpnFindings.BrokenPanelLinks(view),
         .. view.BlockedPath is { } blocked ? [blocked] : (Verdict[])[],
         .. SecretFindings.Of(fleet, view),
+        .. StallFindings.Of(fleet, view.NowUnixMs),
         .. UserLossFindings.Of(fleet, view.NowUnixMs),
         .. InterferenceFindings.Of(fleet, view.NowUnixMs),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),

@@ -8,6 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Bans.Connections;
 internal sealed class ConnectionCensus(NetworkTable networks)
 {
     private const long WindowMs = 600_000;
+    private const int MinStalledMinutes = 3;
 
     private readonly Dictionary<IPEndPoint, Seen> _seen = [];
     private long _nowMs;
@@ -20,7 +21,7 @@ internal sealed class ConnectionCensus(NetworkTable networks)
         {
             if (!_seen.TryGetValue(connection.Remote, out Seen? seen))
             {
-                _seen[connection.Remote] = seen = new Seen();
+                _seen[connection.Remote] = seen = new Seen { FirstMs = nowMs };
             }
 
             // One that has come through was not frozen, whatever it looked like before.
@@ -57,8 +58,17 @@ internal sealed class ConnectionCensus(NetworkTable networks)
             .Take(FleetLimits.NetworksPerServer),
     ];
 
+    /// <summary>The networks in which new connections have stalled in several minutes. A lost signal stalls all of them at once.</summary>
+    public IEnumerable<string> RepeatedlyStalled() =>
+        from known in _seen
+        where known.Value.IsStalled
+        group known.Value.FirstMs / TimeSpan.MillisecondsPerMinute by networks.Find(known.Key.Address).Network into minutes
+        where minutes.Distinct().Count() >= MinStalledMinutes
+        select minutes.Key;
+
     private sealed class Seen
     {
+        public long FirstMs;
         public long LastMs;
         public long HeardMs;
         public bool IsOpen;

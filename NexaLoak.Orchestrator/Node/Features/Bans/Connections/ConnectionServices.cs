@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Features.Bans.Freezes;
+
 namespace NexaLoak.Orchestrator.Features.Bans.Connections;
 
 /// <summary>What a server learns from its users' connections.</summary>
@@ -11,5 +13,7 @@ internal static class ConnectionServices
         services.AddSingleton(all => NetworkFile.Read(settings.Networks, all.GetRequiredService<ILogger<ConnectionReporter>>()))
             .AddSingleton<INetworks>(all => all.GetRequiredService<NetworkTable>())
             .AddController(all => ActivatorUtilities.CreateInstance<ConnectionReporter>(all, port, settings))
+            .AddSingleton<FreezeTracker>()
+            .AddController<FreezeController>()
             .AddController<LoadReporter>();
 }

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Subscriptions;
@@ -30,7 +28,6 @@ internal sealed class VpnConfigurator(
 {
     private const int MostFileBytes = 64 << 10;
     private const int MaxIncludedLength = 128 << 10;
-    private const int SiteDigits = 16;
     private const string FileRemedy = ", readable by the node's user, on every server. The node looks for it every 30 s.";
 
     private static readonly TimeSpan MaxStartupTime = TimeSpan.FromSeconds(30);
@@ -148,11 +145,12 @@ internal sealed class VpnConfigurator(
             ProbeRoute.Add(root);
         }
 
-        ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()), route);
+        ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(site.LocalId), route);
         CheckAccess.Add(root, site.CheckUser());
         if (seats.Length > 0 && site.UsersSocket.Length > 0)
         {
             EngineApi.Open(root, site.UsersSocket);
+            ProbeRoute.AddRelay(root, seats, site);
             AccessLog.Enable(root);
             FallbackAddresses.Pass(root, seats, kind);
         }
@@ -326,6 +324,4 @@ internal sealed class VpnConfigurator(
                 $"{file}, which the VPN config references, can't be read: {error.Message} Make it a file{FileRemedy}", error);
         }
     }
-
-    private string Site() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(site.StateDirectory)))[..SiteDigits];
 }

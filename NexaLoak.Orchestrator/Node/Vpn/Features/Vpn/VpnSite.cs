@@ -1,4 +1,6 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
@@ -16,6 +18,9 @@ internal sealed record VpnSite(string Node, IPAddress Address, string Folder, st
 
     /// <summary>The node's directory on disk. Unlike <see cref="DataDirectory"/>, it is the same for a voter and an exit node.</summary>
     public string StateDirectory { get; init; } = DataDirectory;
+
+    /// <summary>Tells this node's abstract sockets from those of other nodes on the same machine.</summary>
+    public string LocalId => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(StateDirectory)))[..16];
 
     /// <summary>The Unix socket on which the node serves the observers' page.</summary>
     public string Page { get; init; } = "";
