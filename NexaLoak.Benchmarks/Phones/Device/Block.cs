@@ -24,6 +24,15 @@ internal sealed record Block(string Title, Func<Flow, IPAddress, bool> Matches)
 
     public static readonly Block[] All = [Port, Name, Dns, Udp, Tcp, Address, Vision];
 
+    public static readonly Block Fingerprint = new("Chrome's fingerprint and UDP", (flow, inUse) =>
+        flow.LooksLikeChrome || Udp.Matches(flow, inUse)
+    );
+
+    // These let small pages pass.
+    public static readonly Block FrozenTcp = Freeze(Tcp, kibibytes: 16);
+    public static readonly Block FrozenServer = Freeze(Address, kibibytes: 16);
+    public static readonly Block LateFrozenPort = Freeze(Port, kibibytes: 48);
+
     private const int MaxPrefaceRecord = 100;
 
     /// <summary>Browses for a while, applies the rules, and returns the seconds until pages load again; infinity after 90.</summary>
@@ -33,4 +42,7 @@ internal sealed record Block(string Title, Func<Flow, IPAddress, bool> Matches)
         phone.Line.Firewall.Drop(flow => rules.Any(rule => rule.Matches(flow, inUse)));
         return await phone.SecondsOfflineAsync(pace: TimeSpan.FromSeconds(3), limit: TimeSpan.FromSeconds(90));
     }
+
+    private static Block Freeze(Block scope, int kibibytes) =>
+        new($"{scope.Title} after {kibibytes} KiB", (flow, inUse) => flow.ReceivedBytes > kibibytes << 10 && scope.Matches(flow, inUse));
 }

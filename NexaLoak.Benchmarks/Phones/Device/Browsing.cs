@@ -1,8 +1,9 @@
 using System.Diagnostics;
+using NexaLoak.Benchmarks.Phones.Network;
 
 namespace NexaLoak.Benchmarks.Phones.Device;
 
-/// <summary>What a user sees who keeps opening small pages.</summary>
+/// <summary>What a user sees who keeps opening pages.</summary>
 internal static class Browsing
 {
     private const int PageTimeoutSeconds = 5;
@@ -23,7 +24,11 @@ internal static class Browsing
 
     /// <summary>Requests pages at a fixed pace, without waiting for earlier ones, until three in a row have loaded.</summary>
     /// <returns>The seconds until the first of those had loaded; infinity if that does not happen within the limit.</returns>
-    public static async Task<double> SecondsOfflineAsync(this Phone phone, TimeSpan pace, TimeSpan limit)
+    public static Task<double> SecondsOfflineAsync(this Phone phone, TimeSpan pace, TimeSpan limit) =>
+        SecondsOfflineAsync(phone.RequestPageAsync, pace, limit);
+
+    /// <summary>The same for any request that takes a timeout in seconds.</summary>
+    public static async Task<double> SecondsOfflineAsync(Func<int, Task<CommandResult>> request, TimeSpan pace, TimeSpan limit)
     {
         var clock = Stopwatch.StartNew();
         using var timer = new PeriodicTimer(pace);
@@ -37,7 +42,7 @@ internal static class Browsing
         return Recovery(await Task.WhenAll(pages));
 
         async Task<double> RequestAsync() =>
-            (await phone.RequestPageAsync(PageTimeoutSeconds)).IsSuccess ? clock.Elapsed.TotalSeconds : double.PositiveInfinity;
+            (await request(PageTimeoutSeconds)).IsSuccess ? clock.Elapsed.TotalSeconds : double.PositiveInfinity;
     }
 
     /// <summary>The phone's IP traffic during an activity, scaled to a day.</summary>

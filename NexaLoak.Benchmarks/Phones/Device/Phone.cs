@@ -1,3 +1,4 @@
+using NexaLoak.Benchmarks.Phones.Internet;
 using NexaLoak.Benchmarks.Phones.Network;
 
 namespace NexaLoak.Benchmarks.Phones.Device;
@@ -46,6 +47,10 @@ internal sealed class Phone : IAsyncDisposable
 
     /// <summary>Requests a small page on a new connection. The output is the address that the site saw.</summary>
     public Task<CommandResult> RequestPageAsync(int seconds) => RequestAsync(seconds, Options.Carrier.NextPage());
+
+    /// <summary>Requests 100 kB on a new connection.</summary>
+    public Task<CommandResult> RequestLargePageAsync(int seconds) =>
+        RequestAsync(seconds, "--output", "/dev/null", $"https://{Names.Ipv4Site}/bytes/100000");
 
     /// <summary>Waits until a page loads, and returns the address that the site saw.</summary>
     public async Task<string> LoadPageAsync() =>

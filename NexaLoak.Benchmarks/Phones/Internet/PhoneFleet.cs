@@ -96,6 +96,7 @@ internal sealed class PhoneFleet : IAsyncDisposable
         );
     }
 
-    private Task<CommandResult> CommandAsync(params string[] arguments) =>
+    /// <summary>Runs a command of the CLI on the first server.</summary>
+    public Task<CommandResult> CommandAsync(params string[] arguments) =>
         First.RunAsync([.. _program, .. arguments, "--config", FleetServer.Configuration]);
 }

@@ -7,9 +7,10 @@ namespace NexaLoak.Benchmarks.Phones.Network;
 /// <param name="NextPage">Returns the URL of a page that shows the visitor's address.</param>
 internal sealed record Carrier(NetworkNamespace Router, Func<IpVersions, string> Resolver, string Trusted, Func<string> NextPage)
 {
-    private const int Provider = 21;
-
     private int _subnets;
+
+    /// <summary>The first byte of its addresses.</summary>
+    public int Provider { get; init; } = 21;
 
     public Subnet NextSubnet(IpVersions versions) => new(Provider, Interlocked.Increment(ref _subnets), versions);
 }

@@ -63,6 +63,7 @@ internal sealed class Firewall
         Flow? flow = _flows.GetValueOrDefault(key);
         if (!isOutgoing)
         {
+            flow?.ReceivedBytes += segment.Length;
             return flow;
         }
 

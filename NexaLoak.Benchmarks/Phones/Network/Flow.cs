@@ -22,6 +22,13 @@ internal sealed class Flow(bool isTcp, IPEndPoint remote, int number, uint first
 
     public uint FirstSequence => firstSequence;
 
+    /// <summary>What the server has sent, with the TCP or UDP headers.</summary>
+    public long ReceivedBytes { get; set; }
+
+    /// <summary>Whether its TLS handshake offers ALPS for HTTP/2, under the old or the new number, as only Chromium does.</summary>
+    public bool LooksLikeChrome =>
+        _sent.AsSpan().IndexOf("\0\u0005\0\u0003\u0002h2"u8) is > 2 and var offset && _sent[(offset - 2)..offset] is [0x44, 0x69 or 0xCD];
+
     public bool HasSentData => _sent.Length > 0;
 
     /// <summary>The size of the phone's first TLS 1.3 record with application data, which follows its encrypted Finished.</summary>
