@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
@@ -17,6 +18,7 @@ internal sealed class BlockRun : IDisposable
 
     private static readonly TimeSpan MinStep = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan Failover = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FreezeFailover = TimeSpan.FromMinutes(2);
 
     // As PathUseReporter at its slowest.
     private static readonly TimeSpan CountDelay = TimeSpan.FromSeconds(150);
@@ -102,9 +104,12 @@ internal sealed class BlockRun : IDisposable
         World.Log.Exchange();
         Globalping.Step();
         World.RunNodes(_agents.Report);
-        _apps.FindAll(app => app.Step()).ForEach(app => Count(app, -Failover, TimeSpan.Zero));
+        _apps.FindAll(app => app.Step()).ForEach(app => Count(app, -FailoverOf(app), TimeSpan.Zero));
         World.Servers.ForEach(CountUsers);
     }
+
+    private TimeSpan FailoverOf(CensoredApp app) =>
+        World.Censor.Active.Exists(block => block.Network == app.Network && block.Cause == BlockCause.Freeze) ? FreezeFailover : Failover;
 
     private void Count(CensoredApp app, TimeSpan online, TimeSpan length) =>
         Score.Add(World.Censor.Active.FindAll(block => block.Network == app.Network), Globalping.HasProbesIn(app.Network), online, length);
@@ -125,8 +130,7 @@ internal sealed class BlockRun : IDisposable
         var api = new OperatorApi(World);
         var configs = new OperatorConfigs(World)
         {
-            Observers =
-                _scenario.Equipment == BlockScenario.Setup.Plain ? "{ \"observers\": [] }" : ObserverOffer.ConfigFor(_scenario.Countries),
+            Observers = _scenario.HasObserver ? ObserverOffer.ConfigFor(_scenario.Countries) : "{ \"observers\": [] }",
             HasDefaultRates = true,
         };
         var founding = new Founding(World, new UserModel(World), api, configs);
@@ -142,6 +146,13 @@ internal sealed class BlockRun : IDisposable
         api.Call(VpnOperations.SetTemplate, new() { ["content"] = PresetTemplates.Reality([], preset, EngineModel.Settings.Port) });
         Run(TimeSpan.FromMinutes(10));
         new OperatorAddresses(World, api).KeepSpares();
+        if (_scenario.Equipment == BlockScenario.Setup.EntryServer)
+        {
+            Server entry = OperatorModel.JoinByHand(World);
+            World.Censor.DomesticServer = entry.Number;
+            api.Call(EntryOperations.Enable, new() { ["name"] = entry.Name });
+            Run(TimeSpan.FromMinutes(10));
+        }
     }
 
     private void InstallApps()

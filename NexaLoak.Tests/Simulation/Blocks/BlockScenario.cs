@@ -11,9 +11,12 @@ internal sealed record BlockScenario(int Seed, int Servers, BlockScenario.Setup 
     internal enum Setup
     {
         Plain,
+        EntryServer,
         GlobalpingAndSpares,
         GlobalpingAndProvider,
     }
+
+    public bool HasObserver => Equipment is Setup.GlobalpingAndSpares or Setup.GlobalpingAndProvider;
 
     /// <summary>The value of <c>--observe</c>.</summary>
     public string Countries { get; init; } = "IR";

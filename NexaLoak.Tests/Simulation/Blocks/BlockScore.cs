@@ -22,6 +22,7 @@ internal sealed class BlockScore
         {
             [] => [Unblocked],
             [BlockKind.Shutdown, ..] => [nameof(BlockKind.Shutdown)],
+            _ when blocks.Any(block => block is { Kind: BlockKind.FreezeAll, FreezesUdp: true }) => [Blocked, "FreezeAll with UDP"],
             [.., BlockKind.FreezeAll] => [Blocked, nameof(BlockKind.FreezeAll)],
             _ when !hasProbes || blocks.Any(block => block.Cause == BlockCause.None) => [Blocked, "where probes are missing, fail or lie"],
             [var only] => [Blocked, Repairable, only.ToString()],

@@ -14,6 +14,7 @@ internal sealed class BlockScoreTests
 
     [Long]
     [TestCase(Setup.Plain, 0.3)]
+    [TestCase(Setup.EntryServer, 0.95, Category = "Nightly")]
     [TestCase(Setup.GlobalpingAndSpares, 0.6, Category = "Nightly")]
     [TestCase(Setup.GlobalpingAndProvider, 0.8, Category = "Nightly")]
     public void Users_load_pages_and_nothing_is_wasted(Setup equipment, double minimum)

@@ -8,8 +8,8 @@ using NexaLoak.Tests.Simulation.Fleet;
 namespace NexaLoak.Tests.Simulation.Blocks;
 
 /// <summary>
-/// An Xray app on "auto" in a censored network. It takes the first member that passes a small probe, so it stays on a server whose
-/// transfers freeze. It updates only at the interval that the subscription asks for, directly or through the tunnel.
+/// An Xray app on "auto" in a censored network. It takes the first member that passes a probe, which is padded only over TCP. It
+/// updates only at the interval that the subscription asks for, directly or through the tunnel.
 /// </summary>
 internal sealed class CensoredApp(World world, Uri url, int network)
 {
@@ -60,7 +60,7 @@ internal sealed class CensoredApp(World world, Uri url, int network)
 
         // Salamander hides the name.
         string name = stream["finalmask"] is null ? (string)stream[$"{stream["security"]}Settings"]!["serverName"]! : "";
-        return new Member((string)server["address"]!, (int)server["port"]!, name);
+        return new Member((string)server["address"]!, (int)server["port"]!, name, IsUdp: (string?)stream["network"] == "hysteria");
     }
 
     private void Fetch()
@@ -76,7 +76,7 @@ internal sealed class CensoredApp(World world, Uri url, int network)
 
     private void Connect()
     {
-        Member? used = Array.Find(_members, member => AddressesOf(member).Any(address => Connects(member, address)));
+        Member? used = Array.Find(_members, member => AddressesOf(member).Any(address => PassesProbe(member, address)));
         Success = used is null ? 0 : SuccessOf(used);
         Path = Success > 0 ? (AddressesOf(used!).First(address => Loads(used!, address)), used!.Port) : null;
     }
@@ -86,18 +86,25 @@ internal sealed class CensoredApp(World world, Uri url, int network)
     private IEnumerable<string> AddressesOf(Member member) =>
         IPAddress.TryParse(member.Host, out _) ? [member.Host] : world.RecordsOf(member.Host).Select(record => record.Address);
 
+    private bool PassesProbe(Member member, string address) => member.IsUdp ? Connects(member, address) : Loads(member, address);
+
     private bool Loads(Member member, string address) =>
-        Connects(member, address) && !world.Censor.BlocksOf(network, address).Any(block => block.Cause == BlockCause.Freeze);
+        Connects(member, address) && !BlocksOf(address).Any(block => member.IsUdp ? block.FreezesUdp : block.Cause == BlockCause.Freeze);
+
+    // A domestic server does not escape a blocked name, and reaches no exit during a shutdown.
+    private IEnumerable<Block> BlocksOf(string address) =>
+        world.Censor.IsDomestic(address)
+            ? world.Censor.Active.Where(block => block.Network == network && block.Kind is BlockKind.Shutdown or BlockKind.Name)
+            : world.Censor.BlocksOf(network, address);
 
     private bool Connects(Member member, string address) =>
         world.Routes(address, member.Port).Any()
-        && !world
-            .Censor.BlocksOf(network, address)
+        && !BlocksOf(address)
             .Any(block =>
                 block.DropsAllPackets
                 || (block.Kind == BlockKind.Port && member.Port == EngineModel.Settings.Port)
                 || (block.Kind == BlockKind.Name && member.Name == world.Domain)
             );
 
-    private sealed record Member(string Host, int Port, string Name);
+    private sealed record Member(string Host, int Port, string Name, bool IsUdp = false);
 }

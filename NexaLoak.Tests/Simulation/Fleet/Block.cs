@@ -29,6 +29,9 @@ internal sealed record Block(BlockKind Kind, int Network, TimeSpan At, TimeSpan 
     /// <summary>Half of the port blocks apply to all foreign hosts, and the others only to the fleet.</summary>
     public bool ClosesPortEverywhere => Kind == BlockKind.Port && Pick % 2 == 0;
 
+    /// <summary>Half of the freezes also apply to UDP.</summary>
+    public bool FreezesUdp => Cause == BlockCause.Freeze && Pick / 6 % 2 == 0;
+
     /// <summary>Whether it stays at its targets, although its kind would follow the fleet to new addresses.</summary>
     public bool SparesNewAddresses { get; init; }
 

@@ -26,7 +26,8 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
     /// <summary>Creates a node's reader of the observer config from its clock, in place of these simulated observers.</summary>
     public Func<TimeProvider, IReachSourceReader>? RealReader { get; set; }
 
-    public bool HasDomesticServer { get; set; }
+    /// <summary>The number of the server that is inside the country, if any.</summary>
+    public int? DomesticServer { get; set; }
 
     public bool IsCampaign => Observers.Count > 0;
 
@@ -42,7 +43,7 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
         return Observers.Find(observer => observer.Name == name) ?? (IReachSource)this;
     }
 
-    public bool IsDomestic(string address) => HasDomesticServer && world.At(address) is { Number: 1 };
+    public bool IsDomestic(string address) => DomesticServer is not null && world.At(address)?.Number == DomesticServer;
 
     /// <summary>The blocks between a network and an address, in the order in which a client meets them.</summary>
     public IEnumerable<Block> BlocksOf(int network, string address) =>

@@ -55,7 +55,7 @@ internal sealed record CensorCampaign(
         {
             check = new DiagnosisCheck(world);
             world.Log.OnAccepted += check.OnAccepted;
-            world.Censor.HasDomesticServer = HasDomesticServer;
+            world.Censor.DomesticServer = HasDomesticServer ? 1 : null;
             world.Censor.Observers.AddRange(Observers.Select((kind, index) => new InsideObserver(world, index, kind, check.Judge)));
             foreach (Block block in Blocks)
             {

@@ -47,7 +47,11 @@ internal sealed class DiagnosisCheck(World world)
     public void BeforeEnd(Block block)
     {
         // A probe that reaches no server cannot report.
-        if (!_undisturbed.Remove(block) || world.Censor.HasDomesticServer || world.Censor.Observers[block.Network].Kind == Observer.Probe)
+        if (
+            !_undisturbed.Remove(block)
+            || world.Censor.DomesticServer is not null
+            || world.Censor.Observers[block.Network].Kind == Observer.Probe
+        )
         {
             return;
         }

@@ -86,12 +86,15 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         }
     }
 
-    public Server JoinByHand()
+    public Server JoinByHand() => JoinByHand(world);
+
+    public static Server JoinByHand(World world)
     {
         var shells = new ServerShells(world);
         Server server = world.AddServer();
         string name = $"own{server.Number}";
-        Task<string> token = Leader.Get<IJoinTokens>().MakeAsync(name, "", TimeSpan.FromMinutes(5), secret: null, CancellationToken.None);
+        IJoinTokens tokens = world.Log.Leader!.Process!.Get<IJoinTokens>();
+        Task<string> token = tokens.MakeAsync(name, "", TimeSpan.FromMinutes(5), secret: null, CancellationToken.None);
         token.Finish();
         shells.Join(server, name, token.Result);
         return server;
