@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;
@@ -45,7 +46,7 @@ internal static class VpnCommand
             LocalNode.Json,
         }.WithImpactOptions();
         rollback.WithExamples("nexaloak vpn rollback --dry-run", "nexaloak vpn rollback");
-        rollback.SetAction(RollBackAsync);
+        rollback.SetAction((arguments, cancellation) => ChangeAsync(arguments, VpnOperations.RollBack, new(), cancellation));
         var example = new Command("example", "Print a sample template for 'vpn set': VLESS over TLS, with subscriptions. "
             + "For a ready-made config, use 'vpn preset'.");
         example.WithExamples("nexaloak vpn example > service.json");
@@ -62,6 +63,7 @@ internal static class VpnCommand
             VpnEngineCommand.Build(),
             VpnRolloutCommand.Build().WithDefaultVerb("nexaloak vpn rollout show", "Show its progress."),
             VpnPresetCommand.Build(),
+            VpnPathsCommand.Build(),
             VpnKeyCommand.Build().WithDefaultVerb("nexaloak vpn key show", "Show the public key."),
             Steer("restart", "Restart a server's VPN service, after draining it for up to a minute if others can take its users.")
                 .WithExamples("nexaloak vpn restart n4"),
@@ -107,15 +109,19 @@ internal static class VpnCommand
         ? JsonSerializer.Serialize(update, VpnOperations.SetTemplate.ResponseType!)
         : VpnV1.Describe(update, arguments.GetValue(ImpactOptions.DryRun));
 
-    private static Task<int> RollBackAsync(ParseResult arguments, CancellationToken cancellationToken) =>
+    /// <summary>Runs an operation that changes the VPN config, with the <see cref="ImpactOptions"/>.</summary>
+    public static Task<int> ChangeAsync<TRequest>(
+        ParseResult arguments, ApiOperation<TRequest, VpnTemplateUpdateResponse> operation, TRequest change,
+        CancellationToken cancellationToken)
+        where TRequest : ForceRequest =>
         LocalNode.AskAsync(arguments, async node =>
         {
             bool isDryRun = arguments.GetValue(ImpactOptions.DryRun);
-            var request = new ForceRequest { Force = ImpactOptions.IsForced(arguments) };
+            TRequest request = change with { Force = ImpactOptions.IsForced(arguments) };
             await ImpactOptions.ConfirmAsync(arguments, async () => (await SendAsync(isDryRun: true)).Impact, cancellationToken);
             return Describe(await SendAsync(isDryRun), arguments);
 
-            Task<VpnTemplateUpdateResponse> SendAsync(bool isDryRun) => node.CallAsync(VpnOperations.RollBack, request, cancellationToken, isDryRun);
+            Task<VpnTemplateUpdateResponse> SendAsync(bool isDryRun) => node.CallAsync(operation, request, cancellationToken, isDryRun);
         }, ChangeTimeout);
 
     private static async Task<int> ShowAsync(ParseResult arguments, CancellationToken cancellationToken)

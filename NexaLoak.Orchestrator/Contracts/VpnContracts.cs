@@ -71,7 +71,8 @@ internal sealed record InboundStatus(
     [property: Description("tls or reality. Null for neither, and if it has no link.")] string? Security,
     [property: Description("The apps of the subscription page that can use it.")] IReadOnlyList<string> Apps,
     [property: Description("Servers whose end-to-end check passes through it.")] IReadOnlyList<string> WorkingServers,
-    [property: Description("Servers where that check fails, or whose VPN service is down.")] IReadOnlyList<string> FailingServers
+    [property: Description("Servers where that check fails, or whose VPN service is down.")] IReadOnlyList<string> FailingServers,
+    [property: Description("The ways in which apps connect to it.")] IReadOnlyList<ClientPathStatus>? Paths = null
 );
 
 internal sealed record VpnServiceResponse(

@@ -13,6 +13,13 @@ internal sealed record VpnInbound(
     [property: Description("Whether its traffic counts against quotas.")] VpnFeature Quota,
     [property: Description("Whether device limits hold.")] VpnFeature Devices,
     [property: Description("Whether open connections end when a user loses access.")] VpnFeature Disconnect
-);
+)
+{
+    [Description("The link of each path after the first, which the other fields describe.")]
+    public IReadOnlyList<VpnFeature>? FurtherLinks { get; init; }
+
+    [Description("Client settings that some or all apps do not get.")]
+    public IReadOnlyList<string>? UnusedSettings { get; init; }
+}
 
 internal sealed record VpnFeature(bool Works, [property: Description("How it works, or why it does not.")] string? Detail);

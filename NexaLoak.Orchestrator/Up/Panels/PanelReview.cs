@@ -81,7 +81,8 @@ internal sealed class PanelReview
     private void ReviewInbounds(AccessSetup access, (PanelUser User, FleetUser Owner)[] testers)
     {
         var check = new OldLinkCheck(access);
-        foreach ((OfferedLink[] offered, JsonObject inbound) in AccessOffer.Of(access)!.Inbounds.Zip(_snapshot.Setup.UserInbounds))
+        IEnumerable<OfferedLink[]> firstPaths = AccessOffer.Of(access)!.Paths.Where(links => links[0].Number == 1);
+        foreach ((OfferedLink[] offered, JsonObject inbound) in firstPaths.Zip(_snapshot.Setup.UserInbounds))
         {
             if (offered[0] is not { Server: { } server, Inbound: var name })
             {

@@ -45,6 +45,8 @@ internal sealed class GrowingFleet : IAsyncDisposable
 
     public int ApiPort { get; }
 
+    public int VpnPort => _vpnPort;
+
     /// <summary>Folder with the authority, as 'init' wrote it.</summary>
     public string Authority => _files.Fleet;
 
@@ -54,7 +56,8 @@ internal sealed class GrowingFleet : IAsyncDisposable
 
     /// <summary>Starts the founder, and waits until it takes others in.</summary>
     /// <param name="runsXray">Whether the nodes run Xray. Otherwise a listener answers on each VPN port.</param>
-    public static async Task<GrowingFleet> StartAsync(bool runsXray = false)
+    /// <param name="checkTarget">What their end-to-end checks request; <c>null</c> for no checks.</param>
+    public static async Task<GrowingFleet> StartAsync(bool runsXray = false, string? checkTarget = null)
     {
         var fleet = new GrowingFleet(await Alone.StartCloudAsync()) { RunsXray = runsXray };
         fleet._files.Edit(root =>
@@ -64,7 +67,7 @@ internal sealed class GrowingFleet : IAsyncDisposable
             if (runsXray)
             {
                 (root["vpn"]!["run"], root["vpn"]!["engine"]) = ("child", "xray");
-                root["detection"]!["checkTargets"] = new JsonArray();
+                root["detection"]!["checkTargets"] = checkTarget is null ? [] : new JsonArray(checkTarget);
                 root["detection"]!["checkCertificates"] = false;
                 root["runtimeDirectory"] = fleet.RuntimeOf(1);
             }

@@ -18,13 +18,20 @@ public sealed class FleetOptionsTests
     [TestCase(
         "'log': {}",
         "'nexaloak': { 'direct': [] }",
-        "$.inbounds[0].nexaloak.direct: this key is unknown. Use public, reserve, site."
+        "$.inbounds[0].nexaloak.direct: this key is unknown. Use paths, public, reserve, site."
     )]
     [TestCase("'log': {}", "'nexaloak': { 'reserve': 'yes' }", "nexaloak.reserve: this value is invalid. Write true or false.")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'port': '443' } }", "public.port: this value is invalid")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'security': true } }", "Write \"tls\" or \"none\"")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'address': 'https://a.example' } }", "without a scheme or a port")]
     [TestCase("'log': {}", "'settings': { 'clients': [], 'users': [{ 'id': '${user}' }] }", "Xray ignores this list")]
+    [TestCase("'log': {}", "'nexaloak': { 'paths': [] }", "a list of 1 to 16 objects")]
+    [TestCase("'log': {}", "'nexaloak': { 'paths': [null] }", "a list of 1 to 16 objects")]
+    [TestCase("'log': {}", "'nexaloak': { 'paths': [{}, { 'sni': 'a.test' }] }", "paths[1].sni: this key is unknown")]
+    [TestCase("'log': {}", "'nexaloak': { 'paths': [{ 'fingerprint': 'opera' }] }", "one of chrome, firefox")]
+    [TestCase("'log': {}", "'nexaloak': { 'paths': [{ 'fragment': '0-5,1' }] }", "bytes and milliseconds")]
+    [TestCase("'log': {}", "'nexaloak': { 'paths': [{ 'alpn': ['h1'] }] }", "alpn: this value is invalid")]
+    [TestCase("'log': {}", "'nexaloak': { 'paths': [{ 'title': '${reality}' }] }", "paths[0].title")]
     public void A_mistake_is_named(string top, string inbound, string expected) =>
         Assert.That(() => Parse(top, inbound), Throws.TypeOf<OperatorException>().With.Message.Contains(expected));
 

@@ -29,7 +29,7 @@ internal static class UserAdministrationText
 
         // A fleet without any inbound for its users is still being set up, or runs its engine elsewhere.
         bool HasNoLink(string name) =>
-            offer is { Inbounds.Count: > 0 } && fleet.Users.Users.TryGetValue(name, out FleetUser? user) && offer.For(user).Length == 0;
+            offer is { Paths.Count: > 0 } && fleet.Users.Users.TryGetValue(name, out FleetUser? user) && offer.For(user).Length == 0;
     }
 
     /// <summary>The user, and what an extension cannot have changed.</summary>

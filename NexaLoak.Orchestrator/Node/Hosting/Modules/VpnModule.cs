@@ -48,6 +48,7 @@ internal sealed class VpnModule : IFeatureModule
         routes.MapVpnRollout();
         routes.MapRealityKey();
         routes.MapPresets();
+        routes.MapPaths();
     }
 
     /// <inheritdoc/>

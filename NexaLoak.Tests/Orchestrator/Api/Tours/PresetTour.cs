@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Tests.Orchestrator.Secrets;
@@ -34,6 +35,7 @@ internal sealed class PresetTour : ITour
         yield return preset;
         yield return new(VpnOperations.SetTemplate, preset.Reply!.Body);
         yield return new(VpnOperations.GetInbounds) { Contains = "\"transport\":\"xhttp\",\"security\":\"reality\",\"apps\":[\"Happ\"" };
+        yield return new(PathOperations.AddReserves) { Contains = "\"changed\":false" };
         yield return new(RealityKeyOperations.Get) { Contains = "\"inUse\":true" };
         yield return new(PresetOperations.Get, Reality) { Contains = preset.Reply.Body };
 
@@ -58,6 +60,13 @@ internal sealed class PresetTour : ITour
         // The tls preset in between must not cost the short ID and the path.
         yield return new(VpnOperations.RollBack) { Contains = "\"version\":3,\"changed\":true" };
         yield return new(PresetOperations.Get, Reality) { Contains = preset.Reply.Body };
+
+        yield return new(PathOperations.AddReserves, Error: Conflict) { Contains = "nexaloak vpn engine install" };
+        yield return new(PathOperations.Add, """{ "serverName": "allowed.test" }""", Invalid) { Contains = "with REALITY" };
+        yield return new(PathOperations.Add, """{ "fingerprint": "safari" }""") { Contains = "safari" };
+        yield return new(VpnOperations.GetInbounds) { Contains = "\"number\":2" };
+        yield return new(PathOperations.Remove, """{ "inbound": "users", "number": 3 }""", "404 not_found");
+        yield return new(PathOperations.Remove, """{ "inbound": "users", "number": 2 }""") { Contains = "\"furtherLinks\":[]" };
 
         yield return new(VpnOperations.UploadFile) { Upload = "abc"u8.ToArray(), Contains = "ba7816bf" };
         yield return new(LinkTest.Operation, """{ "links": ["http://127.0.0.1:9/sub", "text"] }""")

@@ -56,7 +56,8 @@ public sealed class ClientMatrixTests
             Has.Length.EqualTo(inbounds)
         );
         Assert.That(report.Any(line => line.StartsWith("Engine warning: REALITY", StringComparison.Ordinal)), Is.EqualTo(engine == "xray"));
-        Assert.That((links.Length, handout.Links.Count), Is.EqualTo((inbounds, inbounds)));
+        int paths = inbounds + report.Count(line => line.StartsWith("  path ", StringComparison.Ordinal));
+        Assert.That((links.Length, handout.Links.Count), Is.EqualTo((paths, paths)));
         Assert.That(whole.SingBox.ToJsonString(), Does.Contain("203.0.113.0/24"), "the direct list");
         Assert.That(await node.RunAsync("vpn", "show"), Has.None.Contains("\"nexaloak\""));
 

@@ -56,7 +56,7 @@ internal static class SingBoxReader
     {
         if (outbound["tls"] is JsonObject tls)
         {
-            Fields(tls, "enabled", "server_name", "insecure", "alpn", "utls", "reality");
+            Fields(tls, "enabled", "server_name", "insecure", "alpn", "utls", "reality", "record_fragment");
             Assert.That(tls.ContainsKey("utls"), Is.EqualTo((string?)outbound["type"] != "hysteria2"), "uTLS cannot do QUIC");
             Fields(tls["utls"]?.AsObject() ?? [], "enabled", "fingerprint");
             Fields(tls["reality"]?.AsObject() ?? [], "enabled", "public_key", "short_id");

@@ -27,6 +27,15 @@ internal static class PathFleet
             },
         };
 
+    /// <summary>A config of VLESS inbounds for all users, given their other fields with single quotes.</summary>
+    public static string Config(params string[] inbounds)
+    {
+        const string Users = "'protocol': 'vless', 'settings': { 'clients': [{ 'id': '${user}' }], 'decryption': 'none' }";
+        return $"{{ 'inbounds': [{string.Join(',', inbounds.Select(fields => $"{{ {Users}, {fields} }}"))}] }}".Replace('\'', '"');
+    }
+
+    public static AccessOffer OfferOf(string template) => AccessOffer.Of(SetupOf(Of(1, template)))!;
+
     public static OfferedLink[] LinksOf(FleetData fleet) => OfferedPaths.Of(SetupOf(fleet));
 
     public static AccessSetup SetupOf(FleetData fleet) =>

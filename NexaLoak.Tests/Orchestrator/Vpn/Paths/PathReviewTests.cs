@@ -11,6 +11,8 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Paths;
 [Parallelizable(ParallelScope.All)]
 internal sealed class PathReviewTests
 {
+    private const string Chrome = " or the fingerprint chrome";
+
     [Test]
     public void No_single_rule_stops_the_default_preset_on_two_servers() => Assert.That(Notes(PathFleet.Of(servers: 2)), Is.Empty);
 
@@ -40,9 +42,9 @@ internal sealed class PathReviewTests
         Assert.That(Notes(fleet)[1], Is.EqualTo("One firewall rule against all TCP traffic would stop all users."));
     }
 
-    [TestCase("reserve", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test")]
-    [TestCase("tls-reserve", 5u, ExpectedResult = "A censor appears to block port 443")]
-    [TestCase("hysteria2", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test or all TCP traffic")]
+    [TestCase("reserve", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test" + Chrome)]
+    [TestCase("tls-reserve", 5u, ExpectedResult = "A censor appears to block port 443" + Chrome)]
+    [TestCase("hysteria2", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test" + Chrome + " or all TCP traffic")]
     [TestCase("reserve", 4u, ExpectedResult = null)]
     [TestCase("vision", 5u, ExpectedResult = null)]
     public string? Half_of_ten_users_on_a_reserve_show_a_block(string inbound, uint users)
@@ -61,8 +63,8 @@ internal sealed class PathReviewTests
         return PathReview.BlockedPath(fleet, PathFleet.LinksOf(fleet))?.Headline;
     }
 
-    [TestCase(2u, ExpectedResult = "A censor appears to block port 443")]
-    [TestCase(9u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test or all TCP traffic")]
+    [TestCase(2u, ExpectedResult = "A censor appears to block port 443" + Chrome)]
+    [TestCase(9u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test" + Chrome + " or all TCP traffic")]
     public string? A_rule_that_many_users_pass_is_not_suspected(uint overUdp)
     {
         ReserveUse[] reserves = [new() { Inbound = "tls-reserve", Users = 1 }, new() { Inbound = "hysteria2", Users = overUdp }];

@@ -47,6 +47,8 @@ const operations = new Map(Object.entries({
   "vpn key": "getEngine",
   "vpn key import --file FILE": "importRealityKey",
   "vpn key rotate": "rotateRealityKey",
+  "vpn paths": "getVpnRollout",
+  "vpn paths add-reserves": "addVpnReserves",
   "vpn preset": "applyVpnPreset",
   "vpn preset *": "applyVpnPreset",
   "vpn restart *": "restartVpnService",

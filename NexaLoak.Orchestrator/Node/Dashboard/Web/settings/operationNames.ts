@@ -54,6 +54,9 @@ export const operationNames: Record<string, [action: string] | [topic: string, a
   scaleFleet: [t("Fleet"), t("Scale")],
 
   applyVpnPreset: [t("VPN"), t("Preset")],
+  addVpnPath: [t("Add a path")],
+  removeVpnPath: [t("Remove a path")],
+  addVpnReserves: [t("Add reserves")],
   setVpnTemplate: [t("Edit the VPN config")],
   uploadVpnFile: [t("VPN"), t("File")],
   rollBackVpnTemplate: [t("VPN"), t("Roll back")],

@@ -97,7 +97,7 @@ function inboundFeatures(inbound: VpnInbound): Child {
   return [
     make("h3", {}, isolated(inbound.name)),
     facts([
-      [t("Links"), support(inbound.link)],
+      [t("Links"), [inbound.link, ...inbound.furtherLinks ?? []].map(link => make("div", {}, support(link)))],
       [t("Subscription"), support(inbound.subscription)],
       ["Xray", support(inbound.xray)],
       ["sing-box", support(inbound.singBox)],
@@ -105,5 +105,6 @@ function inboundFeatures(inbound: VpnInbound): Child {
       [t("Quota"), support(inbound.quota)],
       [t("Devices"), support(inbound.devices)],
     ]),
+    inbound.unusedSettings?.map(setting => paragraph([t("Not used:"), " ", english(setting)], "handled")),
   ];
 }

@@ -36,14 +36,21 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
 
     /// <summary>Waits until the fleet carries out commands of a kind.</summary>
     /// <exception cref="OperatorException">It does not soon, or this is an exit node.</exception>
-    public async Task WaitForAgreementAsync(Command.KindOneofCase kind, CancellationToken cancellationToken)
+    public Task WaitForAgreementAsync(Command.KindOneofCase kind, CancellationToken cancellationToken) =>
+        WaitUntilActiveAsync(fleet => CommandKinds.IsAgreed(fleet, kind), cancellationToken);
+
+    /// <summary>The same for a <see cref="FleetVersion"/>.</summary>
+    public Task WaitForVersionAsync(int version, CancellationToken cancellationToken) =>
+        WaitUntilActiveAsync(fleet => FleetVersion.IsActive(fleet, version), cancellationToken);
+
+    private async Task WaitUntilActiveAsync(Func<FleetData, bool> isActive, CancellationToken cancellationToken)
     {
         if (referral is not null)
         {
             throw new OperatorException(referral.Message);
         }
 
-        if (!await WaitAsync(fleet => CommandKinds.IsAgreed(fleet, kind), AgreementTimeout, cancellationToken).ConfigureAwait(false))
+        if (!await WaitAsync(isActive, AgreementTimeout, cancellationToken).ConfigureAwait(false))
         {
             throw new OperatorException(
                 Message.Of(

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
@@ -31,7 +32,8 @@ internal static class CdnWays
                 .DistinctBy(way => (way.Protocol, way.Network, way.Path, way.Port))
                 .Select(way => way with
                 {
-                    Location = "CDN", Host = name, ServerName = name, RequestHost = name, Fingerprint = "chrome",
+                    Location = "CDN", Host = name, ServerName = name, RequestHost = name,
+                    Fingerprint = way.ConfiguredFingerprint ?? Fingerprints.Default,
                 }),
         ];
         return servers.Any(server => server.Obstacle is ReachClass.Ok or ReachClass.Unknown) ? [.. direct, .. through] : [.. through, .. direct];

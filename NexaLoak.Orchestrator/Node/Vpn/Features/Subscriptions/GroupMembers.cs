@@ -30,7 +30,7 @@ internal sealed class GroupMembers
         [
             .. servers
                 .Select(server => hasOnlyReserves ? server with { IsReserve = false } : server)
-                .DistinctBy(server => (EntryPath.Of(server), server.IsReserve)),
+                .DistinctBy(server => (EntryPath.Of(server), server.IsReserve, server.Fingerprint, server.Fragment, FurtherPath(server))),
         ];
 
         // A name may lead to a blocked server, so it replaces no address. It works after all addresses have changed.
@@ -48,7 +48,8 @@ internal sealed class GroupMembers
         // Users who depend on a reserve must follow a change of all addresses too.
         IEnumerable<ClientServer> reserveByName = entries
             .Where(server => server is { IsByName: true, IsReserve: true })
-            .OrderBy(server => server.ServerName == server.Host && server.SalamanderPassword.Length == 0)
+            .OrderBy(server => FurtherPath(server) is not null)
+            .ThenBy(server => server.ServerName == server.Host && server.SalamanderPassword.Length == 0)
             .Take(Math.Min(1, group._room - group._chosen.Count));
         ClientServer[] chosen = [.. group._candidates.Where(group._chosen.Contains).Select(one => one.Server)];
         ClientServer[] first = [.. chosen.Where(server => !server.IsReserve)];
@@ -72,6 +73,9 @@ internal sealed class GroupMembers
     private static (string, string, string, string) KindOf(ClientServer server) =>
         (server.Protocol, server.Network, server.Security, server.ServerName);
 
+    private static (string, int)? FurtherPath(ClientServer server) =>
+        server.Source is { Number: > 1 } path ? (path.Inbound, path.Number) : null;
+
     private void Fill(int ordinary)
     {
         for (int count = 0; count < ordinary; count++)
@@ -80,9 +84,11 @@ internal sealed class GroupMembers
         }
 
         // Each kind of reserve, because a censor also has rules that no path shows, such as one against a protocol's handshake.
-        foreach (var kind in _candidates.Where(one => one.Server.IsReserve).Select(one => KindOf(one.Server)).Distinct())
+        foreach (
+            var kind in _candidates.Where(one => one.Server is { IsReserve: true, Source.Number: 1 }).GroupBy(one => KindOf(one.Server))
+        )
         {
-            Add(one => one.Server.IsReserve && KindOf(one.Server) == kind);
+            Add(kind.Contains);
         }
 
         // A rule that stops all members stops the first one, and so does one rule of each such pair.
@@ -93,6 +99,16 @@ internal sealed class GroupMembers
         }
 
         Cover(one => !one.Server.IsIpv6);
+        Cover(one => one.Server.HasFingerprint && one.Server.Fingerprint != _chosen[0].Server.Fingerprint);
+
+        // The operator has added further paths for blocks that the fleet does not know. An allowlist may admit only an entry server.
+        var further = _candidates.Where(one => one.Server.Source.Number > 1).GroupBy(one => FurtherPath(one.Server)).ToList();
+        further.ForEach(path => Cover(path.First().Equals));
+        foreach (Candidate entry in further.SelectMany(path => path).Where(one => one.Server.IsEntryServer))
+        {
+            Cover(entry.Equals);
+        }
+
         foreach (string rule in first)
         {
             foreach (string other in _chosen.Find(one => !one.Rules.Contains(rule))?.Rules ?? [])
@@ -100,6 +116,9 @@ internal sealed class GroupMembers
                 Cover(one => !one.Rules.Contains(rule) && !one.Rules.Contains(other));
             }
         }
+
+        // If there is room, such a path also survives the loss of its server.
+        further.ForEach(path => Cover(path.Skip(1).Contains));
     }
 
     private void Cover(Func<Candidate, bool> survives)

@@ -54,6 +54,6 @@ internal static class Locations
             _ => $" {entry.Network.ToUpperInvariant()}",
         };
         string location = entry.Location.Length > 0 ? entry.Location : Anywhere;
-        return location + (entry.IsIpv6 ? " IPv6" : "") + transport + (entry.IsReserve ? " reserve" : "");
+        return entry.Source.TitleAt(location) ?? location + (entry.IsIpv6 ? " IPv6" : "") + transport + (entry.IsReserve ? " reserve" : "");
     }
 }

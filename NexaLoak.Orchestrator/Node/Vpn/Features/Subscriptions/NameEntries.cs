@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
@@ -29,15 +30,18 @@ internal static class NameEntries
                     Title = name,
                     Location = "",
                     ReachesIpv6 = false,
+                    IsEntryServer = false,
+                    Source = entry.Source with { Title = null },
                     Host = name,
                     IsByName = true,
                     ServerName =
-                        (entry.Security == "tls" ? names.Contains(entry.ServerName) : entry.AcceptedNames.Contains(name))
+                        entry.Source.ServerName is null
+                        && (entry.Security == "tls" ? names.Contains(entry.ServerName) : entry.AcceptedNames.Contains(name))
                             ? name
                             : entry.ServerName,
                 }
             );
 
     // Records compare lists by reference.
-    private static ClientServer Comparable(ClientServer entry) => entry with { Alpn = [], AcceptedNames = [] };
+    private static ClientServer Comparable(ClientServer entry) => entry with { Alpn = [], AcceptedNames = [], Source = ClientPath.Default };
 }

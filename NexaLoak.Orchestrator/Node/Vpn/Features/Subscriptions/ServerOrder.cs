@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
@@ -61,13 +62,15 @@ internal static class ServerOrder
     /// <param name="ways">All of them.</param>
     /// <param name="server">The server.</param>
     /// <param name="ipv6">Its IPv6 address; <c>null</c> for none.</param>
-    public static IEnumerable<ClientServer> Around(IEnumerable<ClientServer> ways, OrderedServer server, string? ipv6) => server.Obstacle switch
-    {
-        ReachClass.Port => ways.OrderBy(way => way.Port == server.Node.ServicePort),
-        ReachClass.Policed => ways.OrderByDescending(way => way.Network == "xhttp").Select(way => way with { Fingerprint = "firefox", IsSingle = true }),
-        ReachClass.Dark when ipv6 is not null => ways.Select(way => way with { Host = ipv6 }),
-        _ => ways,
-    };
+    public static IEnumerable<ClientServer> Around(IReadOnlyList<ClientServer> ways, OrderedServer server, string? ipv6) =>
+        server.Obstacle switch
+        {
+            ReachClass.Port => ways.OrderBy(way => way.Port == server.Node.ServicePort),
+            ReachClass.Policed => ways.OrderByDescending(way => way.Network == "xhttp")
+                .Select(way => way with { Fingerprint = way.ConfiguredFingerprint ?? OtherFingerprint(ways), IsSingle = true }),
+            ReachClass.Dark when ipv6 is not null => ways.Select(way => way with { Host = ipv6 }),
+            _ => ways,
+        };
 
     /// <summary>The place of a server by what is in the way to it; 0 is the first.</summary>
     public static int Rank(ReachClass obstacle) => obstacle switch
@@ -78,6 +81,11 @@ internal static class ServerOrder
         ReachClass.Port => 3,
         _ => Last,
     };
+
+    private static string OtherFingerprint(IReadOnlyList<ClientServer> paths) =>
+        paths.Select(path => path.Fingerprint)
+            .Where(name => name != Fingerprints.Default && paths.All(path => !path.HasFingerprint || Fingerprints.Suits(name, path)))
+            .FirstOrDefault(Fingerprints.Alternative);
 
     // First, so that every app's group of servers has it. For a user who is known to be in another country it is a detour.
     private static int RankOfEntry(OrderedServer entry, string country) =>

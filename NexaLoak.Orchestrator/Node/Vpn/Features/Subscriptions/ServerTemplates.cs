@@ -77,14 +77,15 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
         );
 
         // An entry server forwards one TCP port.
-        string location = Locations.Of(node, fleet.Server(node).Role == ServerRole.Entry);
+        bool isEntry = fleet.Server(node).Role == ServerRole.Entry;
+        string location = Locations.Of(node, isEntry);
         return
         [
             .. entries
                 .Where(entry =>
                     fleet.Server(node).RunsEngine || (entry.Port == node.ServicePort && !entry.IsDatagram && !entry.HasFixedHost)
                 )
-                .Select(entry => entry with { Id = "", Location = location }),
+                .Select(entry => entry with { Id = "", Location = location, IsEntryServer = isEntry }),
         ];
     }
 

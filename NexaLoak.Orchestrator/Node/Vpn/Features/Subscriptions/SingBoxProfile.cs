@@ -107,7 +107,7 @@ internal static class SingBoxProfile
         };
         return server.Security switch
         {
-            "tls" => tls.With("alpn", server.Alpn),
+            "tls" => tls.With("alpn", server.Alpn).With("record_fragment", server.Fragment is null ? null : true),
             "reality" =>
                 tls.With("reality", new JsonObject { ["enabled"] = true, ["public_key"] = server.PublicKey, ["short_id"] = server.ShortId }),
             _ => null,

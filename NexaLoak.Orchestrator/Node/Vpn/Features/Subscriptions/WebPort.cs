@@ -72,7 +72,7 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
         };
 
         // A reverse proxy on this server passes the connections on. One with an address of its own is not where the domain leads.
-        return FleetOptions.Find(inbound, "public") is JsonObject proxy && proxy["port"] is not null && proxy["address"] is null
+        return ClientPath.ProxyOf(inbound) is { } proxy && proxy["port"] is not null && proxy["address"] is null
             ? own with
             {
                 Port = PortOf(proxy, vpnPort),

@@ -19,6 +19,7 @@ internal static class XrayProfile
     {
         // Some apps update their core separately, so an old app that could use nothing may have a new one.
         core = core is not null && servers.Any(core.CanUse) ? core : ClientCore.Xray;
+        servers = core.IsOldXray ? [.. servers.Select(server => server with { Fragment = null })] : servers;
         ProfilePlan plan = ProfilePlan.For(core, servers, direct, mode);
 
         // A single entry, such as a notice, is shown by its own name.

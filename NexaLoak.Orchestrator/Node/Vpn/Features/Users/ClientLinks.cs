@@ -17,7 +17,7 @@ internal static class ClientLinks
         { Protocol: "hysteria" } => Url("hysteria2", server.Id, server, HysteriaValues(server)),
 
         // More apps read this form, but it has no fields for the newer settings.
-        { Protocol: "vmess", Security: not "reality", Extra: "", FinalMask: "" } =>
+        { Protocol: "vmess", Security: not "reality", Extra: "", ClientMask: "" } =>
             $"vmess://{Convert.ToBase64String(Encoding.UTF8.GetBytes(DescribeVmess(server).ToJsonString()))}",
         _ => Url(server.Protocol, server.Id, server, Values(server)),
     };
@@ -35,7 +35,7 @@ internal static class ClientLinks
         ("security", server.Security), ("type", server.Network), ("headerType", server.HeaderType), ("path", server.Path),
         (server.Network == "grpc" ? "authority" : "host", server.RequestHost), ("serviceName", server.ServiceName),
         (server.Network == "quic" ? "quicSecurity" : "mode", server.Mode), (server.Network == "quic" ? "key" : "seed", server.Seed),
-        ("extra", server.Extra), ("fm", server.FinalMask), ("sni", server.ServerName), ("alpn", string.Join(',', server.Alpn)),
+        ("extra", server.Extra), ("fm", server.ClientMask), ("sni", server.ServerName), ("alpn", string.Join(',', server.Alpn)),
         ("fp", server.Security == "none" ? "" : server.Fingerprint), ("pbk", server.PublicKey), ("sid", server.ShortId),
         ("flow", server.Flow),
     ];

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 using Org.BouncyCastle.Crypto.Parameters;
@@ -22,6 +23,15 @@ internal sealed record ClientServer
 
     /// <summary>Whether the operator has set <see cref="Host"/>, so that no other address of the server may replace it.</summary>
     public bool HasFixedHost { get; init; }
+
+    /// <summary>The path of the VPN config that the entry comes from.</summary>
+    public ClientPath Source { get; init; } = ClientPath.Default;
+
+    /// <summary>Whether the operator's proxy or CDN stands in front of the engine.</summary>
+    public bool IsProxied { get; init; }
+
+    /// <summary>Whether <see cref="Host"/> is an entry server.</summary>
+    public bool IsEntryServer { get; init; }
 
     /// <summary>Whether <see cref="Host"/> is a name of the fleet, which leads to any of its servers.</summary>
     public bool IsByName { get; init; }
@@ -125,7 +135,19 @@ internal sealed record ClientServer
     public Version? MaxClientVersion { get; init; }
 
     /// <summary>Which browser the app's TLS is to look like.</summary>
-    public string Fingerprint { get; init; } = "chrome";
+    public string Fingerprint { get; init; } = Fingerprints.Default;
+
+    /// <summary>The operator's choice of it; <c>null</c> if the fleet may choose.</summary>
+    public string? ConfiguredFingerprint { get; init; }
+
+    /// <summary>Whether the app imitates a browser at all, which it does only for TLS over TCP.</summary>
+    public bool HasFingerprint => Security != "none" && !IsDatagram;
+
+    /// <summary>How the app splits its handshake; <c>null</c> if it does not.</summary>
+    public TlsFragment? Fragment { get; init; }
+
+    /// <summary><see cref="FinalMask"/> with the <see cref="Fragment"/>, which only the client needs.</summary>
+    public string ClientMask => Fragment?.AddTo(FinalMask) ?? FinalMask;
 
     /// <summary>Whether the app is to send all through one connection, where its form can say so.</summary>
     public bool IsSingle { get; init; }
@@ -138,7 +160,7 @@ internal sealed record ClientServer
         _ => this,
     };
 
-    /// <summary>The entries for a user: one for each inbound that admits the user and that apps can use.</summary>
+    /// <summary>The entries for a user: one for each usable path of each inbound that admits the user.</summary>
     /// <param name="root">The operator's document, with the server's values in it.</param>
     /// <param name="user">The user.</param>
     /// <param name="address">The server's address.</param>
@@ -152,11 +174,15 @@ internal sealed record ClientServer
         var servers = new List<ClientServer>();
         foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
         {
-            if (InboundParser.SeatsOf(inbound).FirstOrDefault(client => user.IsIn(UserSeat.GroupOf(client)!)) is { } client
-                && parser.ForApp(inbound, client, user.Id).Server?.With(user.LinkSettings) is { } server)
+            JsonObject? client = InboundParser.SeatsOf(inbound).FirstOrDefault(seat => user.IsIn(UserSeat.GroupOf(seat)!));
+            foreach (ClientPath path in client is null ? [] : ClientPath.Of(inbound))
             {
-                string name = inbound.Text("tag") is { Length: > 0 } tag ? tag : (servers.Count + 1).ToString(CultureInfo.InvariantCulture);
-                servers.Add(server with { Id = user.CredentialFor(server.Protocol), Title = servers.Count == 0 ? title : $"{title} {name}" });
+                if (parser.ForApp(inbound, client!, user.Id, path).Server?.With(user.LinkSettings) is { } server)
+                {
+                    string name = inbound.Text("tag") is { Length: > 0 } tag ? tag : $"{servers.Count + 1}";
+                    string numbered = servers.Count == 0 ? title : $"{title} {name}{(path.Number > 1 ? $" {path.Number}" : "")}";
+                    servers.Add(server with { Id = user.CredentialFor(server.Protocol), Title = path.TitleAt(title) ?? numbered });
+                }
             }
         }
 

@@ -81,7 +81,8 @@ internal sealed record InboundPath(JsonObject Inbound, IReadOnlyList<(JsonObject
     public static bool IsLocal(JsonObject inbound) => IsUnix(inbound) || inbound.Text("listen") is "127.0.0.1" or "::1" or "localhost";
 
     /// <summary>Whether the VPN config says that clients reach an inbound at another address, that of a proxy.</summary>
-    public static bool HasPublicAddress(JsonObject inbound) => FleetOptions.Find(inbound, "public") is not null;
+    public static bool HasPublicAddress(JsonObject inbound) =>
+        ClientPath.ProxyOf(inbound) is not null || ClientPath.Of(inbound).Any(path => path.Security is not null);
 
     /// <summary>Whether an inbound expects the PROXY protocol; <c>null</c> if it does not say.</summary>
     public static bool? AcceptsProxyProtocol(JsonObject inbound) =>

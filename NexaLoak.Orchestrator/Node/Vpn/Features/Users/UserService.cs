@@ -83,7 +83,11 @@ internal sealed class UserService(
             SubscriptionUrl = subscriptions.FirstOrDefault(),
             LinkWarning = check.WarnOfRollout(fleet, user),
             LinkProblem = servers.Length > 0 ? null : AccessOffer.Of(check.Stable(fleet))?.WhyNoLink(user),
-            Links = [.. subscriptions, .. servers.Select(ClientLinks.Of).Where(link => link.Length > 0)],
+            Links =
+            [
+                .. subscriptions,
+                .. servers.Concat(EntryLinks.Of(fleet, servers)).Select(ClientLinks.Of).Where(link => link.Length > 0),
+            ],
         };
         return response with { ConnectionProblems = [.. UserDiagnosis.Of(response, fleet, time.GetUtcNow().ToUnixTimeMilliseconds())] };
     }

@@ -5,7 +5,10 @@ using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
@@ -26,7 +29,11 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
 
     /// <summary>One item for each inbound that users connect to.</summary>
     /// <exception cref="OperatorException">The engine would fail as soon as it gets a user.</exception>
-    public IReadOnlyList<VpnInbound> Describe() => [.. CheckAccess.UserInbounds(root).Select(Describe)];
+    public IReadOnlyList<VpnInbound> Describe(params IReadOnlyList<string> fleetNames)
+    {
+        string[] names = [.. fleetNames, .. CheckAccess.UserInbounds(root).SelectMany(LinksOf).Select(link => link.ServerName)];
+        return [.. CheckAccess.UserInbounds(root).Select(inbound => Describe(inbound, names))];
+    }
 
     /// <summary>The same inbounds, with their apps and their health in a fleet that runs this config.</summary>
     public IReadOnlyList<InboundStatus> StatusIn(FleetData fleet) =>
@@ -39,7 +46,7 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
             MaxNameLength
         );
 
-    private VpnInbound Describe(JsonObject inbound)
+    private VpnInbound Describe(JsonObject inbound, string[] offeredNames)
     {
         string name = NameOf(inbound);
         JsonObject[] seats = [.. InboundParser.SeatsOf(inbound)];
@@ -54,15 +61,13 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
             throw OperatorException.Invalid($"The inbound {name} cannot serve the fleet's users: {reason}.");
         }
 
-        // Groups may differ in their flow. One without a link is what the operator needs to hear of.
-        (ClientServer? server, string? refusal) = seats
-            .Select(seat => _parser.ForApp(inbound, seat, id: ""))
-            .MaxBy(entry => entry.Server is null);
+        ClientPath[] paths = ClientPath.Of(inbound);
+        (ClientServer? server, VpnFeature link) = LinkOf(inbound, paths[0]);
         InboundLimits limits = InboundLimits.Of(root, inbound, engine.Kind, settings.Run);
         return new VpnInbound(
             name,
             HasUsers: true,
-            server is null ? Unless(refusal) : new VpnFeature(Works: true, Summary(server)),
+            link,
             server is null ? Unless("it has no link") : Subscription(),
             Profile(ClientCore.Xray),
             Profile(ClientCore.SingBox),
@@ -70,17 +75,30 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
             Unless(limits.Quota),
             Unless(limits.Devices),
             Unless(limits.Disconnect)
-        );
+        )
+        {
+            FurtherLinks = [.. paths.Skip(1).Select(path => LinkOf(inbound, path).Link)],
+            UnusedSettings = LinksOf(inbound) is [_, ..] links ? [.. UnusedSettings.Of(inbound, links, offeredNames)] : [],
+        };
 
         VpnFeature Profile(ClientCore core) => Unless(server is null ? "it has no link" : core.WhyNot(server));
     }
 
+    // Groups may differ in their flow. One without a link is what the operator needs to hear of.
+    private (ClientServer? Server, VpnFeature Link) LinkOf(JsonObject inbound, ClientPath path)
+    {
+        (ClientServer? server, string? refusal) = InboundParser.SeatsOf(inbound)
+            .Select(seat => _parser.ForApp(inbound, seat, id: "", path))
+            .MaxBy(entry => entry.Server is null);
+        return (server, server is null ? Unless(refusal) : new VpnFeature(Works: true, Summary(server)));
+    }
+
+    private ClientServer[] LinksOf(JsonObject inbound) =>
+        [.. OfferedLink.In(inbound, _parser).SelectMany(links => links).Select(link => link.Server).OfType<ClientServer>()];
+
     private InboundStatus StatusOf(JsonObject inbound, FleetData fleet)
     {
-        ClientServer[] links =
-        [
-            .. InboundParser.SeatsOf(inbound).Select(seat => _parser.ForApp(inbound, seat, id: "").Server).OfType<ClientServer>(),
-        ];
+        ClientServer[] links = LinksOf(inbound);
         ClientServer? link = links.FirstOrDefault();
         ILookup<ServiceState, string> servers = InboundHealth.Of(fleet, NameOf(inbound));
         return new InboundStatus(
@@ -91,8 +109,11 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
             link?.Security is "none" ? null : link?.Security,
             [.. ClientApps.For(system: null, links).Select(app => app.Name)],
             [.. servers[ServiceState.Up]],
-            [.. servers[ServiceState.Down]]
+            [.. servers[ServiceState.Down]],
+            InboundParser.SeatsOf(inbound).Any() ? [.. ClientPath.Of(inbound).Select(PathStatusOf)] : []
         );
+
+        ClientPathStatus PathStatusOf(ClientPath path) => new(path.Number, LinkOf(inbound, path).Link);
     }
 
     private VpnFeature Subscription()
@@ -110,6 +131,9 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
             $"{(server.Protocol == "hysteria" ? "hysteria2, udp" : $"{server.Protocol}, {server.Network}")}, "
                 + $"{(server.Security == "none" ? "no TLS" : server.Security)}, "
                 + $"{(server.SalamanderPassword.Length > 0 ? "salamander, " : "")}"
+                + $"{(server.Source.ServerName is { } name ? $"SNI {name}, " : "")}"
+                + $"{(server.Fingerprint == Fingerprints.Default ? "" : $"{server.Fingerprint}, ")}"
+                + $"{(server.Fragment is null ? "" : "fragmented, ")}"
                 + $"{(server.HasFixedHost ? $"{server.Host} " : "")}port {server.Port}{(server.IsReserve ? ", reserve" : "")}"
         );
 }

@@ -33,6 +33,8 @@ internal static class InboundReportText
         [
             $"Inbound {inbound.Name}:",
             Line("link", inbound.Link),
+            .. (inbound.FurtherLinks ?? []).Select((link, index) => Line($"path {index + 2}", link)),
+            .. (inbound.UnusedSettings ?? []).Select(setting => $"  not used      {setting}"),
             Line("subscription", inbound.Subscription),
             .. inbound.Link.Works ? profiles : [],
             Line("quota", inbound.Quota),

@@ -31,15 +31,7 @@ internal static class VpnOperations
         "PUT /vpn/template",
         Scopes.Admin,
         "Test a VPN config template, and roll it out to all servers.",
-        (request, context) =>
-        {
-            if (!context.MayRunPrograms && LocalResources.FindAdded(context.Fleet.LatestDocument.Text, request.Content) is { } setting)
-            {
-                context.RequireMayRunPrograms(setting);
-            }
-
-            return context.Get<VpnTemplateService>().SetAsync(request, context.Caller.Name, basedOn: null, context.Cancellation);
-        }
+        (request, context) => SetAsync(request, context, basedOn: null)
     );
 
     public static readonly ApiOperation<EmptyRequest, VpnFileResponse> UploadFile = new(
@@ -95,6 +87,17 @@ internal static class VpnOperations
         "Show the stable config's inbounds, with their apps and health.",
         (_, context) => new InboundsResponse(context.Get<VpnTemplateService>().ListInbounds())
     );
+
+    /// <summary>Sets a template if the caller may use the files and sockets that it names.</summary>
+    public static Task<VpnTemplateUpdateResponse> SetAsync(VpnTemplateRequest request, RequestContext context, ulong? basedOn)
+    {
+        if (!context.MayRunPrograms && LocalResources.FindAdded(context.Fleet.LatestDocument.Text, request.Content) is { } setting)
+        {
+            context.RequireMayRunPrograms(setting);
+        }
+
+        return context.Get<VpnTemplateService>().SetAsync(request, context.Caller.Name, basedOn, context.Cancellation);
+    }
 
     /// <summary>Adds the routes.</summary>
     public static void MapVpn(this IEndpointRouteBuilder routes) =>

@@ -144,6 +144,11 @@ internal sealed class VpnTemplateService(
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
         }
 
+        if (root.Items("inbounds").OfType<JsonObject>().Any(inbound => FleetOptions.Find(inbound, ClientPath.Key) is not null))
+        {
+            await requests.WaitForVersionAsync(6, cancellationToken);
+        }
+
         if (draft.HasInputs || UserRules.HasGroups(root))
         {
             await requests.WaitForAgreementAsync(Command.KindOneofCase.SetVpnRevision, cancellationToken);
@@ -182,7 +187,7 @@ internal sealed class VpnTemplateService(
         JsonObject root = configurator.Fill(document, fleet);
 
         // The report refuses what the engine would accept only as long as there are no users, and explains it better.
-        IReadOnlyList<VpnInbound> inbounds = Report(root).Describe();
+        IReadOnlyList<VpnInbound> inbounds = Report(root).Describe(configurator.NamesIn(requests.Fleet));
         (string engine, IReadOnlyList<string> warnings) = await configurator.TestWithWarningsAsync(config, cancellationToken);
         string?[] cautions =
         [
@@ -199,7 +204,10 @@ internal sealed class VpnTemplateService(
         var result = new VpnTemplateUpdateResponse(Version: 0, Changed: false, TestedBy: null, Warning: null, RollingOut: false, [], []);
         try
         {
-            return result with { Inbounds = Report(configurator.Fill(document, requests.Fleet)).Describe() };
+            return result with
+            {
+                Inbounds = Report(configurator.Fill(document, requests.Fleet)).Describe(configurator.NamesIn(requests.Fleet)),
+            };
         }
         catch (OperatorException error)
         {

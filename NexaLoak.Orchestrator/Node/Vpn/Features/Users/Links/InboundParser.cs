@@ -13,8 +13,6 @@ namespace NexaLoak.Orchestrator.Features.Users.Links;
 /// <param name="engine">The server's engine.</param>
 internal sealed class InboundParser(JsonObject root, string address, string domain, ServerEngine engine)
 {
-    private const int HttpsPort = 443;
-
     private static readonly string[] LocalPrefixes = ["/", "@", "127.", "::1", "localhost"];
 
     /// <summary>The clients of an inbound that stand for the fleet's users.</summary>
@@ -30,14 +28,15 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
         && SecurityReader.SecurityOf(inbound) is "tls" or "reality"
         && (TransportReader.SettingsOf([], inbound)["header"] as JsonObject)?.Text("type")?.ToLowerInvariant() is null or "none";
 
-    /// <summary>The entry for an app, without a title; or why there is none, with the remedy.</summary>
-    public (ClientServer? Server, string? Refusal) ForApp(JsonObject inbound, JsonObject client, string id)
+    /// <summary>The entry for a path, by default the first, without a title; or why there is none, with the remedy.</summary>
+    public (ClientServer? Server, string? Refusal) ForApp(JsonObject inbound, JsonObject client, string id, ClientPath? path = null)
     {
+        path ??= ClientPath.Of(inbound)[0];
         try
         {
             LinkRules.CheckAccount(inbound, client, engine);
-            InboundRoute route = Route(inbound, client, id);
-            ClientServer server = Publish(route);
+            InboundRoute route = Route(inbound, client, id, path);
+            ClientServer server = Publish(route, inbound, path);
             LinkRules.Check(server, root, inbound, route.Listener, engine);
             return (server, null);
         }
@@ -50,13 +49,18 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
     /// <summary>How a client gets to an inbound, not counting a reverse proxy.</summary>
     /// <exception cref="NotSupportedException">Its security or encryption is unknown.</exception>
     /// <exception cref="OperatorException">A private key is invalid.</exception>
-    public InboundRoute Route(JsonObject inbound, JsonObject client, string id)
+    public InboundRoute Route(JsonObject inbound, JsonObject client, string id, ClientPath? path = null)
     {
         ClientServer plain = TransportReader.Read(Account(inbound, client, id), root, inbound, engine);
         ClientServer own = SecurityReader.Read(plain, inbound, domain, engine);
         string? obstacle = null;
-        IEnumerable<JsonObject> others = PublicOf(inbound) is null ? root.Items("inbounds").OfType<JsonObject>() : [];
-        foreach (JsonObject outer in others.Where(other => other != inbound).OrderBy(IsLocal))
+        bool hasOwnProxy = ClientPath.SharedBy(inbound) is not null || path?.Security is not null;
+        IEnumerable<JsonObject> others = hasOwnProxy ? [] : root.Items("inbounds").OfType<JsonObject>();
+        foreach (
+            JsonObject outer in others
+                .Where(other => other != inbound)
+                .OrderBy(other => IsLocal(other) && ClientPath.ProxyOf(other) is null)
+        )
         {
             foreach (JsonObject forward in ForwardsOf(outer, inbound))
             {
@@ -85,7 +89,6 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
             Host = "",
             Port = 0,
             Id = id,
-            IsReserve = FleetOptions.IsReserve(inbound),
             AlterId = client["alterId"] is JsonValue value && value.TryGetValue(out uint number) ? number : 0,
             Flow = client.Text("flow") ?? "",
             AllowsVision = engine.IsXray && AllowsVision(inbound),
@@ -143,15 +146,14 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
             : throw new NotSupportedException("the outer inbound already terminates TLS. Remove this inbound's security");
     }
 
-    private ClientServer Publish(InboundRoute route)
+    private ClientServer Publish(InboundRoute route, JsonObject inbound, ClientPath path)
     {
         (ClientServer server, JsonObject listener, string? obstacle) = route;
-        if (PublicOf(listener) is { } endpoint)
-        {
-            return BehindProxy(server, endpoint);
-        }
-
-        if (IsLocal(listener) || TransportReader.ExpectsProxyHeader(root, listener))
+        ClientPath? shared = ClientPath.SharedBy(listener);
+        ClientPath? proxy = listener == inbound ? shared : ClientPath.Of(listener)[0].Behind(shared);
+        ClientPath endpoint = path.Behind(proxy);
+        bool needsProxy = IsLocal(listener) || TransportReader.ExpectsProxyHeader(root, listener);
+        if (needsProxy && !endpoint.HasEndpoint)
         {
             throw new NotSupportedException(
                 obstacle
@@ -160,57 +162,19 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
             );
         }
 
-        return
-            ushort.TryParse(listener["port"]?.ToString().Split('-', ',')[0], CultureInfo.InvariantCulture, out ushort port)
-            && port > 0
-            && (listener["allocate"] as JsonObject)?.Text("strategy") != "random"
-            ? server with
-            {
-                Host = address,
-                Port = port,
-            }
+        int port = endpoint.Port ?? (needsProxy || endpoint.Security is not null ? ClientPath.HttpsPort : PortOf(listener));
+        return PathSettings.Apply(server with { Host = address, Port = port }, path, proxy, domain);
+    }
+
+    private static int PortOf(JsonObject listener) =>
+        ushort.TryParse(listener["port"]?.ToString().Split('-', ',')[0], CultureInfo.InvariantCulture, out ushort port)
+        && port > 0
+        && (listener["allocate"] as JsonObject)?.Text("strategy") != "random"
+            ? port
             : throw new NotSupportedException("it has no fixed port. Set one");
-    }
-
-    private ClientServer BehindProxy(ClientServer server, JsonObject endpoint)
-    {
-        string? host = endpoint.Text("address");
-        string name = endpoint.Text("serverName") ?? (Uri.CheckHostName(host) is UriHostNameType.Dns ? host! : domain);
-        if (endpoint.Text("security") is { } security)
-        {
-            if (server.Security == "reality" || server.IsDatagram || (server.Flow.Length > 0 && server.Encryption == "none"))
-            {
-                throw new NotSupportedException("REALITY, Vision and UDP do not pass a proxy that terminates TLS. Remove public.security");
-            }
-
-            server =
-                security == "tls"
-                    ? SecurityReader.WithTls(server, name, [])
-                    : server with
-                    {
-                        Security = "none",
-                        ServerName = "",
-                        Alpn = [],
-                    };
-        }
-
-        // A proxy selects the site by the Host header, and subscriptions name servers by address.
-        bool needsHost = server is { Network: "ws" or "httpupgrade" or "xhttp", RequestHost: "", Security: not "reality" };
-        return server with
-        {
-            Host = host ?? address,
-            HasFixedHost = host is not null,
-            Port = endpoint["port"] is { } port ? int.Parse(port.ToString(), CultureInfo.InvariantCulture) : HttpsPort,
-            ServerName = server.Security == "none" ? "" : endpoint.Text("serverName") ?? server.ServerName,
-            RequestHost = endpoint.Text("host") ?? (needsHost ? name : server.RequestHost),
-        };
-    }
-
-    private static JsonObject? PublicOf(JsonObject inbound) => FleetOptions.Find(inbound, "public") as JsonObject;
 
     private bool IsLocal(JsonObject inbound) =>
-        PublicOf(inbound) is null
-        && inbound.Text("listen") is { } listen
+        inbound.Text("listen") is { } listen
         && listen != address
         && LocalPrefixes.Any(prefix => listen.StartsWith(prefix, StringComparison.Ordinal));
 }

@@ -24,7 +24,7 @@ internal static class SecurityReader
     public static ClientServer Read(ClientServer server, JsonObject inbound, string domain, ServerEngine engine)
     {
         JsonObject settings = SettingsOf(inbound);
-        return SecurityOf(inbound) switch
+        server = SecurityOf(inbound) switch
         {
             "none" => server,
             "tls" => WithTls(server, settings.Text("serverName") is { Length: > 0 } name ? name : domain, settings.List("alpn") ?? []),
@@ -41,6 +41,13 @@ internal static class SecurityReader
             },
             var other => throw new NotSupportedException($"the security '{other}' is not supported. Use tls or reality"),
         };
+        return Fingerprints.In(inbound) is { } fingerprint && Fingerprints.Suits(fingerprint, server)
+            ? server with
+            {
+                Fingerprint = fingerprint,
+                ConfiguredFingerprint = fingerprint,
+            }
+            : server;
     }
 
     /// <summary>Adds TLS. An upgrade request needs HTTP/1.1, whatever else the server offers.</summary>

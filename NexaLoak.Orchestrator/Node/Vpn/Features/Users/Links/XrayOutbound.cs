@@ -73,7 +73,7 @@ internal static class XrayOutbound
         return new JsonObject { ["network"] = server.Network, ["security"] = server.Security }
             .With($"{server.Security}Settings", security)
             .With($"{server.Network}Settings", Transport(server))
-            .With("finalmask", server.SalamanderPassword.Length > 0 ? Salamander(server.SalamanderPassword) : Parse(server.FinalMask));
+            .With("finalmask", server.SalamanderPassword.Length > 0 ? Salamander(server.SalamanderPassword) : Parse(server.ClientMask));
     }
 
     private static JsonObject Salamander(string password) =>

@@ -72,7 +72,10 @@ internal sealed class DraftReader(
         where certificates.Length > 0 && SecurityReader.SecurityOf(inbound) == "tls"
         let tls = SecurityReader.SettingsOf(inbound)
         where tls["certificates"] is JsonArray and [JsonObject only] && only.Text("keyFile") == "${tls}"
-        let name = tls.Text("serverName")
+        from name in ClientPath
+            .Of(inbound)
+            .Select(path => (path.Address ?? path.Security) is null ? path.ServerName : null)
+            .Prepend(tls.Text("serverName"))
         where Uri.CheckHostName(name) is UriHostNameType.Dns && !DomainCertificates.Covers(certificates, name)
         select $"apps will refuse the inbound {inbound["tag"]}, because the fleet has no certificate for its serverName. "
             + $"Run 'nexaloak dns add {name}', or remove that setting.";

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -9,12 +10,15 @@ internal static class FleetOptions
     /// <summary>The key.</summary>
     public const string Key = "nexaloak";
 
+    private const int MaxTextLength = 200;
+
+    private static readonly string[] EndpointKeys = ["address", "port", "security", "serverName", "host"];
+
     /// <summary>One setting of the config or of an inbound; <c>null</c> if it is absent.</summary>
     public static JsonNode? Find(JsonObject owner, string name) => (owner[Key] as JsonObject)?[name];
 
     /// <summary>Whether apps are to use an inbound only when the others fail.</summary>
-    public static bool IsReserve(JsonObject inbound) =>
-        Find(inbound, "reserve") is JsonValue value && value.TryGetValue(out bool isReserve) && isReserve;
+    public static bool IsReserve(JsonObject inbound) => ClientPath.Of(inbound).All(path => path.IsReserve);
 
     /// <summary>The failover mode of a validated config.</summary>
     public static FailoverMode FailoverOf(JsonObject root) =>
@@ -35,10 +39,10 @@ internal static class FleetOptions
     /// <param name="error">Creates the exception for a JSON path and a message.</param>
     public static void Check(JsonObject root, Func<string, string, OperatorException> error)
     {
-        Fields(root, Key, ["direct", "failover", "site"]);
+        Fields(root[Key], ["direct", "failover", "site"]);
         if (root[Key] is JsonObject options)
         {
-            Fields(options, "site", ["port", "listen", "decoy", "html"]);
+            Fields(options["site"], ["port", "listen", "decoy", "html"]);
             Text(options["failover"], text => text is "economical" or "fast", "\"economical\" or \"fast\"");
             Value(options["site"]?["port"], IsPort, "a port from 1 to 65535");
             Value(
@@ -54,33 +58,53 @@ internal static class FleetOptions
 
         foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
         {
-            Fields(inbound, Key, ["public", "reserve", "site"]);
+            Fields(inbound[Key], [ClientPath.Key, "public", "reserve", "site"]);
             if (inbound[Key] is JsonObject own)
             {
-                foreach (string name in (string[])["reserve", "site"])
-                {
-                    Value(own[name], node => node is JsonValue value && value.TryGetValue(out bool _), "true or false");
-                }
-
-                Fields(own, "public", ["address", "port", "security", "serverName", "host"]);
-                JsonNode? endpoint = own["public"];
-                Value(endpoint?["port"], node => IsPort(node) || node.ToString() == "${port}", "a port from 1 to 65535");
-                Text(endpoint?["security"], text => text is "tls" or "none", "\"tls\" or \"none\"");
-                foreach (string name in (string[])["address", "serverName", "host"])
-                {
-                    Text(endpoint?[name], IsHost, "a host name or an address, without a scheme or a port");
-                }
+                Flag(own["reserve"]);
+                Flag(own["site"]);
+                Endpoint(own["public"], EndpointKeys);
+                Value(
+                    own[ClientPath.Key],
+                    node => node is JsonArray { Count: > 0 and <= ClientPath.MaxCount } list && list.All(item => item is JsonObject),
+                    $"a list of 1 to {ClientPath.MaxCount} objects"
+                );
+                Array.ForEach(ClientPath.ItemsOf(inbound), Path);
             }
         }
 
-        void Fields(JsonObject owner, string name, string[] known)
+        void Path(JsonObject path)
         {
-            Value(owner[name], node => node is JsonObject, "an object");
-            foreach ((string key, _) in owner[name] as JsonObject ?? [])
+            Endpoint(path, [.. EndpointKeys, "path", "alpn", "fingerprint", "fragment", "title", "reserve"]);
+            Text(path["path"], IsLine, $"one line of 1 to {MaxTextLength} characters");
+            Text(path["title"], IsLine, $"one line of 1 to {MaxTextLength} characters");
+            Value(path["alpn"], IsAlpn, "a list with \"h3\", \"h2\" or \"http/1.1\"");
+            Text(path["fingerprint"], Fingerprints.All.Contains, $"one of {string.Join(", ", Fingerprints.All)}");
+            Text(path["fragment"], text => TlsFragment.Parse(text) is not null, "bytes and milliseconds, such as \"100-200,10-20\"");
+            Flag(path["reserve"]);
+        }
+
+        void Endpoint(JsonNode? endpoint, string[] known)
+        {
+            Fields(endpoint, known);
+            Value(endpoint?["port"], node => IsPort(node) || node.ToString() == "${port}", "a port from 1 to 65535");
+            Text(endpoint?["security"], text => text is "tls" or "none", "\"tls\" or \"none\"");
+            foreach (string name in (string[])["address", "serverName", "host"])
+            {
+                Text(endpoint?[name], IsHost, "a host name or an address, without a scheme or a port");
+            }
+        }
+
+        void Flag(JsonNode? flag) => Value(flag, node => node is JsonValue value && value.TryGetValue(out bool _), "true or false");
+
+        void Fields(JsonNode? fields, string[] known)
+        {
+            Value(fields, node => node is JsonObject, "an object");
+            foreach ((string key, _) in fields as JsonObject ?? [])
             {
                 if (!known.Contains(key, StringComparer.OrdinalIgnoreCase))
                 {
-                    throw error($"{owner[name]!.GetPath()}.{key}", $"this key is unknown. Use {string.Join(", ", known)}.");
+                    throw error($"{fields!.GetPath()}.{key}", $"this key is unknown. Use {string.Join(", ", known)}.");
                 }
             }
         }
@@ -96,6 +120,11 @@ internal static class FleetOptions
             }
         }
     }
+
+    private static bool IsLine(string text) => text.Length is > 0 and <= MaxTextLength && !text.Any(char.IsControl);
+
+    private static bool IsAlpn(JsonNode node) =>
+        node is JsonArray { Count: > 0 } list && list.All(item => item?.ToString() is "h3" or "h2" or "http/1.1");
 
     private static bool IsPort(JsonNode node) => node is JsonValue value && value.TryGetValue(out ushort port) && port > 0;
 

@@ -79,9 +79,10 @@ internal static partial class Placeholders
                 $"The placeholders of the VPN config expand to more than {MaxFilledLength >> 20} MiB. Include fewer or smaller files."));
     }
 
-    /// <summary>Replaces <c>${domain}</c> in REALITY's <c>serverNames</c> with all names, so that links with any of them work.</summary>
+    /// <summary>Completes REALITY's <c>serverNames</c>: with the SNIs of its paths, and with all names for <c>${domain}</c>.</summary>
     public static void ExpandServerNames(JsonObject root, IReadOnlyList<string> names)
     {
+        PathNames.AddToReality(root);
         foreach (JsonObject reality in root.Items("inbounds").OfType<JsonObject>().Select(RealityKey.SettingsOf).OfType<JsonObject>())
         {
             if (reality.List("serverNames") is { } listed && listed.Contains(DomainItem))

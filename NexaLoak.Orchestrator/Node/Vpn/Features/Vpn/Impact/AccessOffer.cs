@@ -10,9 +10,9 @@ using NexaLoak.Orchestrator.Fleet.Users;
 namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 
 /// <summary>The links and subscription ports of a setup.</summary>
-/// <param name="Inbounds">For each inbound that has the fleet's users, its links in the order in which they match a user.</param>
+/// <param name="Paths">For each path that has the fleet's users, its links in the order in which they match a user.</param>
 /// <param name="SubscriptionPorts">The ports that serve subscriptions. URLs have the first.</param>
-internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadOnlyList<int> SubscriptionPorts)
+internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnlyList<int> SubscriptionPorts)
 {
     /// <summary>Why nobody has a link if no inbound has the fleet's users.</summary>
     public const string NoInbound =
@@ -24,9 +24,7 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
 
     /// <summary>Says that no inbound can use a CDN name; <c>null</c> if one can.</summary>
     public string? CdnWarning =>
-        Inbounds.SelectMany(links => links).Any(link => link.Server is { } server && CdnWays.CanCarry(server))
-            ? null
-            : CdnWays.NoneQualifies;
+        Paths.SelectMany(links => links).Any(link => link.Server is { } server && CdnWays.CanCarry(server)) ? null : CdnWays.NoneQualifies;
 
     private bool IsBlocked => ClientRules.Any(rule => rule.BlocksEveryone);
 
@@ -44,7 +42,7 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
             var parser = new InboundParser(root, setup.Address, setup.Names[0], setup.Engine);
             IEnumerable<WebPort> ports = setup.ServesSubscriptions ? WebPort.In(root, setup.Port, setup.Address) : [];
             return new AccessOffer(
-                [.. CheckAccess.UserInbounds(root).Select(inbound => OfferedLink.In(inbound, parser)).Where(links => links.Length > 0)],
+                [.. CheckAccess.UserInbounds(root).SelectMany(inbound => OfferedLink.In(inbound, parser))],
                 [.. ports.Where(port => port is { Port: > 0, IsPublic: true, HasSubscriptions: true }).Select(port => port.Port)]
             )
             {
@@ -62,11 +60,11 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
 
     /// <summary>Why a user is given no link.</summary>
     public string WhyNoLink(FleetUser user) =>
-        Inbounds.Count == 0 ? NoInbound
+        Paths.Count == 0 ? NoInbound
         : IsBlocked ? "A routing rule blocks all users of the fleet, because a pattern in its \"user\" matches them."
         : Matching(user).FirstOrDefault() is { } link ? $"The inbound {link.Inbound} has no link: {link.Refusal}."
         : $"No inbound accepts users {(user.Groups.Length == 0 ? "without a group" : $"in {Words.List(user.Groups.Split(','))}")}. "
-            + $"The VPN config accepts {OnlyGroups(Inbounds.SelectMany(links => links))}.";
+            + $"The VPN config accepts {OnlyGroups(Paths.SelectMany(links => links))}.";
 
     /// <summary>Why no inbound accepts a link that a user holds; <c>null</c> if one does.</summary>
     public string? WhyRejected(OfferedLink held, FleetUser user, IReadOnlyList<string> names)
@@ -76,7 +74,7 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
             return null;
         }
 
-        OfferedLink[]? inbound = Inbounds.FirstOrDefault(links => links[0].Inbound == held.Inbound);
+        OfferedLink[]? inbound = Paths.FirstOrDefault(links => links[0].Inbound == held.Inbound && links[0].Number == held.Number);
         return inbound is null ? "it is removed or replaced"
             : Matching(inbound, user) is { } successor ? successor.WhyRejected(held.Server!, names)
             : $"it accepts {OnlyGroups(inbound)}";
@@ -111,5 +109,5 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
             }
             : null;
 
-    private IEnumerable<OfferedLink> Matching(FleetUser user) => Inbounds.Select(links => Matching(links, user)).OfType<OfferedLink>();
+    private IEnumerable<OfferedLink> Matching(FleetUser user) => Paths.Select(links => Matching(links, user)).OfType<OfferedLink>();
 }

@@ -39,10 +39,11 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             ?
             [
                 .. held
-                    .Inbounds.Select(links => links[0])
+                    .Paths.Select(links => links[0])
                     .Where(link => link.Server is not null && before.NeededReserves.Contains(link.Inbound))
-                    .Where(link => offered.Inbounds.All(links => links[0].WhyRejected(link.Server!, after.Names) is not null))
-                    .Select(link => link.Inbound),
+                    .Where(link => offered.Paths.All(links => links[0].WhyRejected(link.Server!, after.Names) is not null))
+                    .Select(link => link.Inbound)
+                    .Distinct(),
             ]
             : [];
 

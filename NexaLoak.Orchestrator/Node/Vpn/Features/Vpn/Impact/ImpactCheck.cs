@@ -80,7 +80,7 @@ internal sealed class ImpactCheck(
     public AccessImpact? Require(FleetData fleet, string engine, bool? force)
     {
         AccessSetup after = Latest(fleet) with { Engine = configurator.EngineNamed(engine) };
-        IEnumerable<OfferedLink> links = AccessOffer.Of(after)?.Inbounds.SelectMany(inbound => inbound) ?? [];
+        IEnumerable<OfferedLink> links = AccessOffer.Of(after)?.Paths.SelectMany(inbound => inbound) ?? [];
         string? missing =
             after.Engine.IsXray ? null
             : links.Any(link => link.Server?.Security == "reality") ? "REALITY"

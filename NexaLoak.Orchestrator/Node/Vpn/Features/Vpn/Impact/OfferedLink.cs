@@ -10,13 +10,16 @@ using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 
-/// <summary>The link that an inbound gives to a group. The inbound may accept more ports, SNIs and short IDs than the link has.</summary>
+/// <summary>The link that a path gives to a group. The inbound may accept more ports, SNIs and short IDs than the link has.</summary>
 /// <param name="Inbound">The inbound's name.</param>
 /// <param name="Group">The group; empty for all users.</param>
 /// <param name="Server">The link, without a credential; <c>null</c> if there is none.</param>
 /// <param name="Refusal">Why there is none.</param>
 internal sealed record OfferedLink(string Inbound, string Group, ClientServer? Server, string? Refusal)
 {
+    /// <summary>The path's position in the inbound's list, from 1.</summary>
+    public int Number { get; private init; }
+
     /// <summary>Whether its public listener is bound to one IPv4 address. The engines take 0.0.0.0 to include IPv6.</summary>
     public bool IsIpv4Only { get; private init; }
 
@@ -26,9 +29,12 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
 
     private IReadOnlyList<string> ShortIds { get; init; } = [];
 
-    /// <summary>One for each client of an inbound that stands for the fleet's users.</summary>
-    public static OfferedLink[] In(JsonObject inbound, InboundParser parser) =>
-        [.. InboundParser.SeatsOf(inbound).Select(seat => Of(inbound, seat, parser))];
+    /// <summary>For each path of an inbound that has the fleet's users, one link for each client that stands for them.</summary>
+    public static IEnumerable<OfferedLink[]> In(JsonObject inbound, InboundParser parser) =>
+        ClientPath
+            .Of(inbound)
+            .Select(path => InboundParser.SeatsOf(inbound).Select(seat => Of(inbound, seat, path, parser)).ToArray())
+            .Where(links => links.Length > 0);
 
     /// <summary>The link with each other port, SNI and short ID that the inbound accepts, except for retired names.</summary>
     public IEnumerable<OfferedLink> Alternatives(IEnumerable<string> retired) =>
@@ -73,21 +79,22 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
         string PathOf(ClientServer link) => isXhttp ? link.BarePath.Trim('/') : link.BarePath.TrimStart('/');
     }
 
-    private static OfferedLink Of(JsonObject inbound, JsonObject seat, InboundParser parser)
+    private static OfferedLink Of(JsonObject inbound, JsonObject seat, ClientPath path, InboundParser parser)
     {
-        (ClientServer? server, string? refusal) = parser.ForApp(inbound, seat, id: "");
-        JsonObject listener = server is null ? inbound : parser.Route(inbound, seat, id: "").Listener;
+        (ClientServer? server, string? refusal) = parser.ForApp(inbound, seat, id: "", path);
+        JsonObject listener = server is null ? inbound : parser.Route(inbound, seat, id: "", path).Listener;
 
         // REALITY's names and short IDs do not apply to the TLS inbound that is its target.
         JsonObject? reality = server?.Security == "reality" ? RealityKey.SettingsOf(inbound) ?? RealityKey.SettingsOf(listener) : null;
         return new OfferedLink(InboundReport.NameOf(inbound), UserSeat.GroupOf(seat)!, server, refusal)
         {
+            Number = path.Number,
             IsIpv4Only =
-                FleetOptions.Find(listener, "public") is null
+                server is not { IsProxied: true }
                 && IPAddress.TryParse(listener.Text("listen"), out IPAddress? bound)
                 && bound.AddressFamily == AddressFamily.InterNetwork
                 && !bound.Equals(IPAddress.Any),
-            Ports = FleetOptions.Find(listener, "public") is null ? [.. PortRange.Parse("tcp", $"{listener["port"]}")] : [],
+            Ports = server is not { IsProxied: true } ? [.. PortRange.Parse("tcp", $"{listener["port"]}")] : [],
             ServerNames = reality?.List("serverNames") ?? [],
             ShortIds = reality?.List("shortIds") ?? [],
         };

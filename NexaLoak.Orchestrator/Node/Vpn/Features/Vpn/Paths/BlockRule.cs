@@ -2,8 +2,8 @@ using NexaLoak.Orchestrator.Features.Users;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 
-/// <summary>One rule of a censor's firewall: against a port, a name or a protocol.</summary>
-internal sealed record BlockRule(int Port = 0, string Name = "", string Protocol = "")
+/// <summary>One rule of a censor's firewall: against a port, a name, a TLS fingerprint or a protocol.</summary>
+internal sealed record BlockRule(int Port = 0, string Name = "", string Protocol = "", string Fingerprint = "")
 {
     /// <summary>The rules that each stop all of these entries; none if there is no entry.</summary>
     /// <param name="entries">The entries.</param>
@@ -25,6 +25,11 @@ internal sealed record BlockRule(int Port = 0, string Name = "", string Protocol
             yield return new BlockRule(Name: name);
         }
 
+        if (entry.HasFingerprint)
+        {
+            yield return new BlockRule(Fingerprint: entry.Fingerprint);
+        }
+
         yield return new BlockRule(Protocol: entry.IsDatagram ? "UDP" : "TCP");
     }
 
@@ -32,5 +37,6 @@ internal sealed record BlockRule(int Port = 0, string Name = "", string Protocol
     public Message ToMessage() =>
         Port > 0 ? Message.Of("port_rule", $"port {Port:port}")
         : Name.Length > 0 ? Message.Of("name_rule", $"the name {Name:name}")
+        : Fingerprint.Length > 0 ? Message.Of("fingerprint_rule", $"the fingerprint {Fingerprint:name}")
         : Message.Of("protocol_rule", $"all {Protocol:protocol} traffic");
 }

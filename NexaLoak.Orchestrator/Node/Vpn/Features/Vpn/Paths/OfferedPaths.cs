@@ -12,13 +12,9 @@ internal sealed class OfferedPaths(Func<FleetData, AccessSetup> stableSetup)
     private (ulong Version, ulong Secrets, string Engine) _revision;
     private OfferedLink[] _links = [];
 
-    /// <summary>One link for each inbound; none if this node cannot read the config.</summary>
+    /// <summary>One link for each path; none if this node cannot read the config.</summary>
     public static OfferedLink[] Of(AccessSetup setup) =>
-        [
-            .. (AccessOffer.Of(setup)?.Inbounds ?? [])
-                .Select(links => Array.Find(links, link => link.Server is not null))
-                .OfType<OfferedLink>(),
-        ];
+        [.. (AccessOffer.Of(setup)?.Paths ?? []).Select(links => Array.Find(links, link => link.Server is not null)).OfType<OfferedLink>()];
 
     /// <summary>The links of the stable config.</summary>
     public OfferedLink[] All(FleetData fleet)
@@ -35,6 +31,13 @@ internal sealed class OfferedPaths(Func<FleetData, AccessSetup> stableSetup)
         }
     }
 
-    /// <summary>Those that are reserves.</summary>
-    public OfferedLink[] Reserves(FleetData fleet) => [.. All(fleet).Where(link => link.Server!.IsReserve).Take(PathCommands.MaxReserves)];
+    /// <summary>One link for each inbound that has only reserves. An engine does not tell which path a user has taken.</summary>
+    public OfferedLink[] Reserves(FleetData fleet) =>
+        [
+            .. All(fleet)
+                .GroupBy(link => link.Inbound)
+                .Where(links => links.All(link => link.Server!.IsReserve))
+                .Select(links => links.First())
+                .Take(PathCommands.MaxReserves),
+        ];
 }

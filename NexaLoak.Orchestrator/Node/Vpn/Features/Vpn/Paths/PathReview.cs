@@ -11,8 +11,9 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 internal static class PathReview
 {
     /// <summary>The warning for a config that one rule would stop; <c>null</c> if there is no such rule.</summary>
+    /// <remarks>A shared fingerprint is left out, because it implies that TCP is shared.</remarks>
     public static string? SharedRules(IEnumerable<OfferedLink> links, IReadOnlyList<string> names) =>
-        BlockRule.SharedBy(links.Select(link => link.Server!), names) is { Length: > 0 } rules
+        BlockRule.SharedBy(links.Select(link => link.Server!), names).Where(rule => rule.Fingerprint.Length == 0).ToArray() is { Length: > 0 } rules
             ? $"One firewall rule against {Describe(rules).Text} would stop all users."
             : null;
 
@@ -57,7 +58,7 @@ internal static class PathReview
     public static Verdict? BlockedPath(FleetData fleet, OfferedLink[] links)
     {
         var demand = ReserveDemand.In(fleet);
-        OfferedLink[] used = [.. links.Where(link => link.Server!.IsReserve && UsersOf(link) > 0)];
+        OfferedLink[] used = [.. links.Where(link => link.Server!.IsReserve && UsersOf(link) > 0).DistinctBy(link => link.Inbound)];
         long moved = used.Sum(UsersOf);
         if (moved == 0)
         {
@@ -73,7 +74,7 @@ internal static class PathReview
                 ? Message.Of("main_path_blocked", $"The main inbounds appear to be blocked")
                 : Message.Of("path_blocked", $"A censor appears to block {Describe(suspects):rules}"),
             0,
-            DescribeUse(fleet, [.. used.Select(link => link.Inbound).Distinct()]),
+            DescribeUse(fleet, [.. used.Select(link => link.Inbound)]),
             Message.Join(" ", Remedies(suspects))
         );
 

@@ -1,11 +1,12 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
 
-/// <summary>The reserves of the REALITY preset. With them, no port, name or protocol is shared by all of a user's paths.</summary>
+/// <summary>The reserves of the REALITY preset. With them, no port, name, fingerprint or protocol is shared by all paths.</summary>
 internal static class PresetReserves
 {
     /// <summary>An HTTPS port that networks commonly let through, and that no common panel uses.</summary>
@@ -44,6 +45,7 @@ internal static class PresetReserves
         // The name and the password differ between fleets, and stay the same for as long as the other links do.
         byte[] seed = SHA256.HashData(Encoding.UTF8.GetBytes($"{options.Path} {string.Join(' ', options.ShortIds)}"));
         JsonNode reality = RealityKey.SettingsOf(inbounds[0]!.AsObject())!.DeepClone();
+        reality["fingerprint"] = Fingerprints.Alternative;
         JsonNode[] reserves = [.. JsonNode.Parse(Inbounds)!.AsArray().Select(inbound => inbound!.DeepClone())];
         reserves[0]["streamSettings"]!["realitySettings"] = reality;
         reserves[1]["streamSettings"]!["finalmask"]!["udp"]![0]!["settings"]!["password"] = Convert.ToHexStringLower(
@@ -64,6 +66,7 @@ internal static class PresetReserves
             JsonNode tls = inbounds.Single(inbound => $"{inbound!["listen"]}" == $"{reality["target"]}")!.DeepClone();
             (tls["tag"], tls["listen"], reality["target"]) = ("tls-reserve", TlsSocket, TlsSocket);
             tls["nexaloak"] = new JsonObject { ["reserve"] = true };
+            SecurityReader.SettingsOf(tls.AsObject())["fingerprint"] = Fingerprints.Alternative;
             inbounds.Insert(inbounds.Count - 1, tls);
         }
     }

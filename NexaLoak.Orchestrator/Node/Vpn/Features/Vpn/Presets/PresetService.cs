@@ -86,6 +86,19 @@ internal sealed class PresetService(
         return new PresetUpdateResponse(await templates.SetAsync(template, author, fleet.LatestDocument.Version, cancellationToken), notes);
     }
 
+    /// <summary>Adds the reserves of the REALITY preset to a config, in place.</summary>
+    /// <exception cref="OperatorException">A prerequisite is missing, or they do not fit into the config.</exception>
+    public JsonObject AddReserves(JsonObject root, int? port, FleetData fleet)
+    {
+        if (MissingPrerequisites(Reality, fleet).ToArray() is { Length: > 0 } missing)
+        {
+            throw new OperatorException(Message.Join(" ", missing));
+        }
+
+        AddedReserves.AddTo(root, port ?? PresetReserves.PortBeside(settings.Port), settings.Port);
+        return root;
+    }
+
     private static bool HasReality(JsonObject template) =>
         template.Items("inbounds").OfType<JsonObject>().Any(inbound => RealityKey.SettingsOf(inbound) is not null);
 

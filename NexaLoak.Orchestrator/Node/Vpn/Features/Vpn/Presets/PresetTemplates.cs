@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -117,6 +118,7 @@ internal static class PresetTemplates
         foreach (JsonNode? inbound in inbounds.AsArray())
         {
             inbound!["sniffing"] = Sniffing.ForRouting();
+            KeepPaths(inbound.AsObject(), current);
         }
 
         if (current[OwnOptions] is { } options)
@@ -128,6 +130,19 @@ internal static class PresetTemplates
         return root.ToJsonString(ReadableJson.Options);
     }
 
+    // Paths are kept if the same preset is applied again. Another config may have used the tag for something else.
+    private static void KeepPaths(JsonObject inbound, JsonObject current)
+    {
+        JsonObject? same = current.Items("inbounds").OfType<JsonObject>().FirstOrDefault(old => KindOf(old) == KindOf(inbound));
+        if (same is not null && FleetOptions.Find(same, ClientPath.Key) is { } paths)
+        {
+            inbound.Part(OwnOptions)[ClientPath.Key] = paths.DeepClone();
+        }
+
+        static (string?, string, string) KindOf(JsonObject one) =>
+            (one.Text("tag"), TransportReader.NetworkOf(one), SecurityReader.SecurityOf(one));
+    }
+
     // If the URLs have the port of an inbound that the preset removes, the site takes it over. A reverse proxy's port is not free.
     private static void KeepUrls(JsonObject next, JsonObject current, int vpnPort)
     {
@@ -136,7 +151,7 @@ internal static class PresetTemplates
         Func<int, bool> isTaken = InboundPorts.In(next);
         if (
             SiteOptions.PortIn(next) == 0
-            && !current.Items("inbounds").OfType<JsonObject>().Any(inbound => FleetOptions.Find(inbound, "public") is not null)
+            && !current.Items("inbounds").OfType<JsonObject>().Any(inbound => ClientPath.ProxyOf(inbound) is not null)
             && Array.Find(inUrls, port => port is { } number && number != vpnPort && !isTaken(number)) is { } lost
         )
         {

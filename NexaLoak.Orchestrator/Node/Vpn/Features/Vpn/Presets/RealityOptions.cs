@@ -38,7 +38,9 @@ internal sealed partial record RealityOptions(
     public static RealityOptions From(JsonObject template)
     {
         JsonObject[] inbounds = [.. template.Items("inbounds").OfType<JsonObject>()];
-        JsonObject? front = Array.Find(inbounds, inbound => RealityKey.SettingsOf(inbound) is not null);
+        JsonObject? front = Array.Find(inbounds, inbound =>
+            RealityKey.SettingsOf(inbound) is not null && !AddedReserves.IsRealityReserve(inbound)
+        );
         JsonObject reality = front is null ? [] : RealityKey.SettingsOf(front)!;
         string? path = inbounds
             .Select(inbound => ((inbound["streamSettings"] as JsonObject)?["xhttpSettings"] as JsonObject)?.Text("path"))

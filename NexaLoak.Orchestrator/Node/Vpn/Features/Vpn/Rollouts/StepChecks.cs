@@ -86,11 +86,11 @@ internal sealed class StepChecks(
         // The check user has the settings of each inbound's first client.
         ClientServer[] links =
         [
-            .. from link in held.Inbounds.Select(inbound => inbound[0]).DistinctBy(link => link.Inbound)
+            .. from link in held.Paths.Select(inbound => inbound[0]).DistinctBy(link => link.Inbound)
             where
                 link.Server is { HasFixedHost: false }
                 && !(link.Server.Protocol == "hysteria" && configurator.IsPrivate(fleet))
-                && next.Inbounds.Any(inbound => inbound[0].WhyRejected(link.Server, candidate.Names) is null)
+                && next.Paths.Any(inbound => inbound[0].WhyRejected(link.Server, candidate.Names) is null)
             select link.Server! with
             {
                 Title = link.Inbound,

@@ -1,0 +1,29 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Users.Links;
+
+/// <summary>The browsers whose TLS handshake apps can imitate.</summary>
+internal static class Fingerprints
+{
+    public const string Default = "chrome";
+
+    /// <summary>The one to try where the default is blocked.</summary>
+    public const string Alternative = "firefox";
+
+    /// <summary>The names that all cores know. A core refuses a whole profile for an unknown one.</summary>
+    public static IReadOnlyList<string> All { get; } =
+    [Default, Alternative, "safari", "ios", "edge", "qq", "android", "360", "random", "randomized"];
+
+    /// <summary>The one in an inbound's TLS or REALITY settings, also where 3x-ui keeps it; <c>null</c> for none.</summary>
+    public static string? In(JsonObject inbound)
+    {
+        JsonObject settings = SecurityReader.SettingsOf(inbound);
+        string?[] names = [settings.Text("fingerprint"), (settings["settings"] as JsonObject)?.Text("fingerprint")];
+        return Array.Find(names, name => !string.IsNullOrEmpty(name))?.ToLowerInvariant();
+    }
+
+    /// <summary>Whether an entry can have a fingerprint. REALITY and Vision need TLS 1.3, which two of them lack.</summary>
+    public static bool Suits(string name, ClientServer entry) =>
+        entry.HasFingerprint && All.Contains(name) && (name is not ("android" or "360") || entry is { Security: "tls", Flow: "" });
+}

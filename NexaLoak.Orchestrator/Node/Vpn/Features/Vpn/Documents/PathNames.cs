@@ -1,0 +1,34 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
+
+/// <summary>Makes REALITY accept the SNI of each path, so that the operator writes it only once.</summary>
+internal static class PathNames
+{
+    /// <summary>Changes a config in place.</summary>
+    public static void AddToReality(JsonObject root)
+    {
+        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        {
+            string[] names =
+            [
+                .. ClientPath.Of(inbound).Where(path => path.Security is null).Select(path => path.ServerName).OfType<string>(),
+            ];
+            if (names.Length == 0)
+            {
+                continue;
+            }
+
+            IReadOnlyList<JsonObject> fronts =
+                SecurityReader.SecurityOf(inbound) == "none" ? InboundPath.Of(root, inbound).Listeners : [inbound];
+            foreach (JsonObject reality in fronts.Select(RealityKey.SettingsOf).OfType<JsonObject>())
+            {
+                reality["serverNames"] = (reality.List("serverNames") ?? []).Union(names).ToJson();
+            }
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
+
+/// <summary>How an app splits the start of a connection, so that a firewall does not find the SNI. Values are numbers or ranges.</summary>
+/// <param name="Length">The bytes in each piece.</param>
+/// <param name="Delay">The milliseconds between pieces.</param>
+/// <param name="Packets">Which writes are split, or <c>tlshello</c>.</param>
+internal sealed partial record TlsFragment(string Length, string Delay, string Packets)
+{
+    /// <summary>Reads <c>LENGTH,DELAY[,PACKETS]</c>, as Marzban writes it; <c>null</c> if the text is invalid.</summary>
+    public static TlsFragment? Parse(string text) =>
+        Syntax().IsMatch(text) && text.Split(',') is var parts ? new(parts[0], parts[1], parts.ElementAtOrDefault(2) ?? "tlshello") : null;
+
+    /// <summary>Adds it to Xray's <c>finalmask</c>, which is JSON or empty.</summary>
+    public string AddTo(string finalMask)
+    {
+        JsonObject masks = finalMask.Length == 0 ? [] : JsonNode.Parse(finalMask)!.AsObject();
+        var settings = new JsonObject
+        {
+            ["packets"] = Packets,
+            ["length"] = Length,
+            ["delay"] = Delay,
+        };
+        masks.Items("tcp").Add((JsonNode)new JsonObject { ["type"] = "fragment", ["settings"] = settings });
+        return masks.ToJsonString();
+    }
+
+    // Xray refuses a whole profile for a length or a packet number of zero.
+    [GeneratedRegex(@"\A[1-9][0-9]{0,3}(-[1-9][0-9]{0,3})?,[0-9]{1,4}(-[0-9]{1,4})?(,(tlshello|[1-9][0-9]?(-[1-9][0-9]?)?))?\z")]
+    private static partial Regex Syntax();
+}

@@ -1,0 +1,131 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
+
+/// <summary>Adds a path to the VPN config of a setup, or removes one. Pure functions.</summary>
+internal static class PathEditor
+{
+    /// <summary>The config with the path after the existing ones. An inbound that already has it stays as it is.</summary>
+    /// <exception cref="OperatorException">The path is invalid, or no inbound can have it.</exception>
+    public static JsonObject Add(AccessSetup setup, PathRequest request)
+    {
+        JsonObject path = ToJson(request);
+        JsonObject root = Parse(setup);
+        Dictionary<string, JsonObject> inbounds = Find(root, setup, request.Inbound);
+        OfferedLink[] links = Try(setup, request.Inbound, path);
+        OfferedLink[] usable =
+        [
+            .. links
+                .Where(link => link.Server is { } entry && (request.Inbound is not null || CanHaveName(entry, setup.Names)))
+                .OrderBy(link => link.Server!.Port != setup.Port),
+        ];
+        if (usable.Length == 0)
+        {
+            throw OperatorException.Invalid(
+                links.All(link => link.Server is null)
+                    ? $"The inbound {links[0].Inbound} cannot have this path: {links[0].Refusal}."
+                    : "Another site's SNI needs an inbound with REALITY. Add one with 'nexaloak vpn paths add-reserves', "
+                        + "or name an inbound that has a certificate for this SNI."
+            );
+        }
+
+        foreach (OfferedLink link in ClientCore.All.Select(core => Array.Find(usable, one => core.CanUse(one.Server!)) ?? usable[0]))
+        {
+            Append(inbounds[link.Inbound], path);
+        }
+
+        return root;
+    }
+
+    /// <summary>The config without the path.</summary>
+    /// <exception cref="OperatorException">There is no such path, or it is the inbound's only one.</exception>
+    public static JsonObject Remove(AccessSetup setup, PathRemovalRequest request)
+    {
+        JsonObject root = Parse(setup);
+        JsonObject inbound = Find(root, setup, request.Inbound)[request.Inbound];
+        int count = ClientPath.ItemsOf(inbound).Length;
+        if (request.Number < 1 || request.Number > count)
+        {
+            throw OperatorException.NotFound($"The inbound has no path {request.Number}. See 'nexaloak vpn paths'.");
+        }
+
+        if (count == 1)
+        {
+            throw new OperatorException("This is the inbound's only path. Add another first, or remove the inbound from the VPN config.");
+        }
+
+        inbound.Part(FleetOptions.Key).Items(ClientPath.Key).RemoveAt(request.Number - 1);
+        return root;
+    }
+
+    /// <summary>The config of a setup, with its placeholders.</summary>
+    public static JsonObject Parse(AccessSetup setup) =>
+        OperatorException.Validate(() => OperatorDocument.Parse(setup.Template, "the VPN config")).ToJson();
+
+    private static JsonObject ToJson(PathRequest request)
+    {
+        JsonObject path = new JsonObject()
+            .With("address", request.Address ?? "")
+            .With("port", request.Port)
+            .With("serverName", request.ServerName?.ToLowerInvariant() ?? "")
+            .With("fingerprint", request.Fingerprint ?? "")
+            .With("fragment", request.Fragment ?? "");
+        return path.Count > 0
+            ? path.With("title", request.Title ?? "").With("reserve", request.Reserve ?? true)
+            : throw OperatorException.Invalid("The path differs in nothing. Give an SNI, a fingerprint, a fragment, an address or a port.");
+    }
+
+    // With ordinary TLS, apps check that the certificate has the SNI.
+    private static bool CanHaveName(ClientServer entry, IReadOnlyList<string> names) =>
+        entry is { Security: "reality" } or { Source.ServerName: null } or { Source.Address: not null } || names.Contains(entry.ServerName);
+
+    private static OfferedLink[] Try(AccessSetup setup, string? inbound, JsonObject path)
+    {
+        JsonObject root = Parse(setup);
+        (string, int)[] added = [.. Find(root, setup, inbound).Select(one => (one.Key, Append(one.Value, path)))];
+        FleetOptions.Check(root, (place, reason) => OperatorException.Invalid($"{place.Split('.')[^1]}: {reason}"));
+        AccessSetup changed = setup with { Template = root.ToJsonString(ReadableJson.Options) };
+        return [.. LinksOf(changed).Where(link => added.Contains((link.Inbound, link.Number)))];
+    }
+
+    /// <returns>The path's number.</returns>
+    private static int Append(JsonObject inbound, JsonObject path)
+    {
+        JsonObject[] items = ClientPath.ItemsOf(inbound);
+        int known = Array.FindIndex(items, item => JsonNode.DeepEquals(item, path));
+        if (known < 0)
+        {
+            inbound.Part(FleetOptions.Key)[ClientPath.Key] = new JsonArray([.. items.Append(path).Select(item => item.DeepClone())]);
+        }
+
+        return (known < 0 ? items.Length : known) + 1;
+    }
+
+    // The inbound with a name, or all. A name may depend on placeholders, so it comes from the inbound's first link.
+    private static Dictionary<string, JsonObject> Find(JsonObject root, AccessSetup setup, string? name)
+    {
+        Dictionary<string, JsonObject> found = LinksOf(setup)
+            .Where(link => link.Number == 1)
+            .Select(link => link.Inbound)
+            .Zip(CheckAccess.UserInbounds(root).Where(inbound => InboundParser.SeatsOf(inbound).Any()))
+            .Where(one => name is null || one.First == name)
+            .DistinctBy(one => one.First)
+            .ToDictionary();
+        return found.Count > 0 ? found
+            : name is null ? throw new OperatorException(AccessOffer.NoInbound)
+            : throw OperatorException.NotFound($"No inbound for users has the name '{FleetRules.ToText(name)}'. See 'nexaloak vpn paths'.");
+    }
+
+    private static IEnumerable<OfferedLink> LinksOf(AccessSetup setup) =>
+        AccessOffer.Of(setup)?.Paths.Select(links => links[0])
+        ?? throw OperatorException.Invalid(
+            "A placeholder in the path or the VPN config has no value on this server. Correct or remove it."
+        );
+}

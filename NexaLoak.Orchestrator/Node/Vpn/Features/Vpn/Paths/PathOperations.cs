@@ -1,0 +1,103 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Access;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
+
+/// <summary>The API that changes the client paths in the VPN config.</summary>
+internal static class PathOperations
+{
+    private static readonly PathJson Json = new(ContractJson.CreateOptions());
+
+    public static readonly ApiOperation<PathRequest, VpnTemplateUpdateResponse> Add = new(
+        Json,
+        "addVpnPath",
+        "POST /vpn/paths",
+        Scopes.Admin,
+        "Add a client path to the VPN config. Existing links keep working.",
+        (request, context) => EditAsync(request, context, setup => PathEditor.Add(setup, request))
+    );
+
+    public static readonly ApiOperation<PathRemovalRequest, VpnTemplateUpdateResponse> Remove = new(
+        Json,
+        "removeVpnPath",
+        "POST /vpn/paths/remove",
+        Scopes.Admin,
+        "Remove a client path from the VPN config. The later paths of its inbound move up.",
+        (request, context) => EditAsync(request, context, setup => PathEditor.Remove(setup, request))
+    );
+
+    public static readonly ApiOperation<ReservesRequest, VpnTemplateUpdateResponse> AddReserves = new(
+        Json,
+        "addVpnReserves",
+        "POST /vpn/reserves",
+        Scopes.Admin,
+        "Add the reserves of the preset reality to the VPN config. Existing links keep working.",
+        (request, context) => EditAsync(request, context, setup => WithReserves(PathEditor.Parse(setup), request.Port, context))
+    );
+
+    /// <summary>Adds the routes.</summary>
+    public static void MapPaths(this IEndpointRouteBuilder routes) => routes.MapOperations(Add, Remove, AddReserves);
+
+    private static JsonObject WithReserves(JsonObject root, int? port, RequestContext context)
+    {
+        if (AddedReserves.AreIn(root))
+        {
+            return root;
+        }
+
+        if (AddedReserves.MissRules(root))
+        {
+            context.Warn(
+                Message.Of("reserves_miss_rules", $"Routing rules with inboundTag apply to the reserves only if you add their tags.")
+            );
+        }
+
+        return context.Get<PresetService>().AddReserves(root, port, context.Fleet);
+    }
+
+    private static async Task<VpnTemplateUpdateResponse> EditAsync(
+        ForceRequest request,
+        RequestContext context,
+        Func<AccessSetup, JsonObject> edit
+    )
+    {
+        FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
+        if (fleet.LatestDocument.Version == 0)
+        {
+            throw new OperatorException(VpnOperations.NoDocument);
+        }
+
+        AccessSetup setup = context.Get<ImpactCheck>().Latest(fleet);
+        JsonObject edited = edit(setup);
+        string text = JsonNode.DeepEquals(edited, PathEditor.Parse(setup)) ? setup.Template : edited.ToJsonString(ReadableJson.Options);
+        if (text != setup.Template && HasComments(setup.Template))
+        {
+            context.Warn(
+                Message.Of("comments_removed", $"This removes the comments from the VPN config. To keep them, edit its text instead.")
+            );
+        }
+
+        return await VpnOperations.SetAsync(new VpnTemplateRequest(text) { Force = request.Force }, context, fleet.LatestDocument.Version);
+    }
+
+    private static bool HasComments(string config)
+    {
+        var options = new JsonReaderOptions { CommentHandling = JsonCommentHandling.Allow, AllowTrailingCommas = true };
+        var reader = new Utf8JsonReader(Encoding.UTF8.GetBytes(config), options);
+        bool hasComments = HashComments.Blank(config) != config;
+        while (!hasComments && reader.Read())
+        {
+            hasComments = reader.TokenType == JsonTokenType.Comment;
+        }
+
+        return hasComments;
+    }
+}
