@@ -10,7 +10,11 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak vpn paths</c>: the ways in which apps connect.</summary>
 internal static class VpnPathsCommand
 {
-    private static readonly Option<string?> Inbound = Text("--inbound", "NAME", "The inbound. The default is the first that suits each kind of app.");
+    private static readonly Option<string?> Inbound = Text(
+        "--inbound",
+        "NAME",
+        "The inbound. The default is the first that suits each kind of app."
+    );
     private static readonly Option<string?> Sni = Text("--sni", "HOST", "The name in the handshake, such as one on an allowlist.");
     private static readonly Option<string?> Fingerprint = Text("--fingerprint", "BROWSER", "The browser to imitate, such as safari.");
     private static readonly Option<string?> Fragment = Text("--fragment", "BYTES,MS", "Split the handshake, as in 100-200,10-20.");
@@ -21,26 +25,65 @@ internal static class VpnPathsCommand
 
     public static Command Build()
     {
-        var paths = new Command("paths", "List, add or remove the ways in which apps connect.") { LocalNode.Config, LocalNode.Json, BuildAdd(), BuildReserves(), BuildRemove() };
+        var paths = new Command("paths", "List, add or remove the ways in which apps connect.")
+        {
+            LocalNode.Config,
+            LocalNode.Json,
+            BuildAdd(),
+            BuildReserves(),
+            BuildRemove(),
+        };
         paths.SetAction(ListAsync);
-        return paths.WithExamples("nexaloak vpn paths").WithDefaultVerb("nexaloak vpn paths list", "List the paths of the stable config.");
+        return paths.WithExamples("nexaloak vpn paths").WithDefaultVerb("nexaloak vpn paths list", "List the paths, and where they work.");
     }
 
     private static Command BuildAdd()
     {
-        var add = new Command("add", "Add a path with another SNI, fingerprint or address. Existing links keep working.") { Sni, Fingerprint, Fragment, Address, Port, Title, Inbound, Ordinary, LocalNode.Config, LocalNode.Json };
-        add.SetAction((arguments, cancellation) => VpnCommand.ChangeAsync(arguments, PathOperations.Add, ToRequest(arguments), cancellation));
-        return add.WithImpactOptions().WithExamples("nexaloak vpn paths add --sni www.example.org", "nexaloak vpn paths add --fingerprint safari");
+        var add = new Command("add", "Add a path with another SNI, fingerprint or address. Existing links keep working.")
+        {
+            Sni,
+            Fingerprint,
+            Fragment,
+            Address,
+            Port,
+            Title,
+            Inbound,
+            Ordinary,
+            LocalNode.Config,
+            LocalNode.Json,
+        };
+        add.SetAction(
+            (arguments, cancellation) => VpnCommand.ChangeAsync(arguments, PathOperations.Add, ToRequest(arguments), cancellation)
+        );
+        return add.WithImpactOptions()
+            .WithExamples("nexaloak vpn paths add --sni www.example.org", "nexaloak vpn paths add --fingerprint safari");
     }
 
     private static PathRequest ToRequest(ParseResult arguments) =>
-        new(arguments.GetValue(Inbound), arguments.GetValue(Sni), arguments.GetValue(Fingerprint), arguments.GetValue(Fragment), arguments.GetValue(Address), arguments.GetValue(Port), arguments.GetValue(Title), Reserve: !arguments.GetValue(Ordinary));
+        new(
+            arguments.GetValue(Inbound),
+            arguments.GetValue(Sni),
+            arguments.GetValue(Fingerprint),
+            arguments.GetValue(Fragment),
+            arguments.GetValue(Address),
+            arguments.GetValue(Port),
+            arguments.GetValue(Title),
+            Reserve: !arguments.GetValue(Ordinary)
+        );
 
     private static Command BuildReserves()
     {
         var port = new Option<int?>("--port") { Description = "Their TCP and UDP port. The default is 2087.", HelpName = "PORT" };
-        var add = new Command("add-reserves", "Add the reserves of the preset reality to any config. Existing links keep working.") { port, LocalNode.Config, LocalNode.Json };
-        add.SetAction((arguments, cancellation) => VpnCommand.ChangeAsync(arguments, PathOperations.AddReserves, new(arguments.GetValue(port)), cancellation));
+        var add = new Command("add-reserves", "Add the reserves of the preset reality to any config. Existing links keep working.")
+        {
+            port,
+            LocalNode.Config,
+            LocalNode.Json,
+        };
+        add.SetAction(
+            (arguments, cancellation) =>
+                VpnCommand.ChangeAsync(arguments, PathOperations.AddReserves, new(arguments.GetValue(port)), cancellation)
+        );
         return add.WithImpactOptions().WithExamples("nexaloak vpn paths add-reserves");
     }
 
@@ -48,8 +91,22 @@ internal static class VpnPathsCommand
     {
         var inbound = new Argument<string>("INBOUND") { Description = "The inbound's name." };
         var number = new Argument<int>("NUMBER") { Description = "The path's number in the list." };
-        var remove = new Command("remove", "Remove a path. The later paths of its inbound move up.") { inbound, number, LocalNode.Config, LocalNode.Json };
-        remove.SetAction((arguments, cancellation) => VpnCommand.ChangeAsync(arguments, PathOperations.Remove, new(arguments.GetRequiredValue(inbound), arguments.GetValue(number)), cancellation));
+        var remove = new Command("remove", "Remove a path. The later paths of its inbound move up.")
+        {
+            inbound,
+            number,
+            LocalNode.Config,
+            LocalNode.Json,
+        };
+        remove.SetAction(
+            (arguments, cancellation) =>
+                VpnCommand.ChangeAsync(
+                    arguments,
+                    PathOperations.Remove,
+                    new(arguments.GetRequiredValue(inbound), arguments.GetValue(number)),
+                    cancellation
+                )
+        );
         return remove.WithImpactOptions().WithExamples("nexaloak vpn paths remove vision 2 --dry-run");
     }
 
@@ -60,11 +117,22 @@ internal static class VpnPathsCommand
             IEnumerable<string> lines = list.Inbounds.SelectMany(inbound => inbound.Paths ?? [], Describe);
             return arguments.GetValue(LocalNode.Json)
                 ? JsonSerializer.Serialize(list, VpnOperations.GetInbounds.ResponseType!)
-                : string.Join('\n', lines.DefaultIfEmpty("There are no paths yet. Create a VPN config with 'nexaloak vpn preset reality'."));
+                : string.Join(
+                    '\n',
+                    lines.DefaultIfEmpty("There are no paths yet. Create a VPN config with 'nexaloak vpn preset reality'.")
+                );
         });
 
     private static string Describe(InboundStatus inbound, ClientPathStatus path) =>
-        $"{inbound.Name} {path.Number}: {(path.Link.Works ? path.Link.Detail : $"no link, because {path.Link.Detail}")}";
+        $"{inbound.Name} {path.Number}: "
+        + path switch
+        {
+            { Link.Works: false } => $"no link, because {path.Link.Detail}",
+            { FailingServers.Count: > 0 } => $"{path.Link.Detail}; fails on {string.Join(", ", path.FailingServers)}",
+            { WorkingServers.Count: > 0 } => $"{path.Link.Detail}; works on {string.Join(", ", path.WorkingServers)}",
+            _ => $"{path.Link.Detail}; untested",
+        };
 
-    private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value };
+    private static Option<string?> Text(string name, string value, string description) =>
+        new(name) { Description = description, HelpName = value };
 }

@@ -4,7 +4,8 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Contracts;
 
 internal sealed record PathRequest(
-    [property: Description("The inbound's name. Absent: for each kind of app, the first inbound that can have the path.")] string? Inbound = null,
+    [property: Description("The inbound's name. Absent: for each kind of app, the first inbound that can have the path.")]
+        string? Inbound = null,
     [property: Description("The SNI.")] string? ServerName = null,
     [property: Description("The browser that apps imitate, such as firefox.")] string? Fingerprint = null,
     [property: Description("Splits the handshake: bytes and milliseconds, such as 100-200,10-20.")] string? Fragment = null,
@@ -25,7 +26,10 @@ internal sealed record ReservesRequest(
 
 internal sealed record ClientPathStatus(
     [property: Description("The position in the inbound's list, from 1.")] int Number,
-    [property: Description("Whether users get a link to it.")] VpnFeature Link
+    [property: Description("Whether users get a link to it.")] VpnFeature Link,
+    [property: Description("Servers whose check passes through it. If both lists are empty, it is untested.")]
+        IReadOnlyList<string> WorkingServers,
+    [property: Description("Servers where that check fails, or its port is closed.")] IReadOnlyList<string> FailingServers
 );
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -31,7 +31,7 @@ internal static class CheckFindings
                     "install_haproxy",
                     $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see {Advised.ShowLog(server.Name):show}."
                 )
-                : AwaitRollback(fleet, [server.Name]) ?? RestartIfHung(fleet, server.Name) ?? Remedy(fault.Stage, server.Name)
+                : AwaitRollback(fleet, [server.Name]) ?? RestartIfHung(fleet, server.Name) ?? Remedy(fault, server.Name)
         );
 
     /// <summary>One finding for each lasting failure that has removed no server.</summary>
@@ -69,7 +69,7 @@ internal static class CheckFindings
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
             AwaitRollback(fleet, names)
                 ?? RestartIfHung(fleet, names[0])
-                ?? Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
+                ?? Message.Join(" ", Remedy(first.Fault, place), SharedCause(first.Stage))
         );
 
     private static IEnumerable<Verdict> OfReserves(FleetData fleet, long nowUnixMs, List<string> checking) =>
@@ -83,7 +83,7 @@ internal static class CheckFindings
             Message.Of("reserve_fails", $"The reserve inbound {failures.Key:inbound} fails on {place:servers}"),
             failures.Min(failure => failure.Result.SinceUnixMs),
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Detail:error}."),
-            Remedy(first.Stage, place)
+            Remedy(first.Fault, place)
         );
 
     /// <summary>The remedy for a server whose node reports that the engine hangs; otherwise <c>null</c>.</summary>
@@ -159,8 +159,8 @@ internal static class CheckFindings
             )
             : "";
 
-    private static Message Remedy(CheckStage stage, Message place) =>
-        stage switch
+    private static Message Remedy(CheckFault fault, Message place) =>
+        fault.Stage switch
         {
             CheckStage.Certificate => Message.Of(
                 "replace_certificate",
@@ -172,6 +172,10 @@ internal static class CheckFindings
                 $"Check the outgoing network and the firewall of {place:servers}."
             ),
             CheckStage.Users => Message.Of("check_log", $"Run 'nexaloak doctor' on {place:servers}, and check its log."),
+            _ when PathChecks.Concern(fault) => Message.Of(
+                "check_path",
+                $"Check the reverse proxy and the firewall of {place:servers}, and the path's settings."
+            ),
             _ => Message.Of("check_engine", $"Check the VPN engine and the log of {place:servers}."),
         };
 }

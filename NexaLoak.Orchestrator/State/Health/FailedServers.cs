@@ -8,7 +8,8 @@ internal static class FailedServers
 {
     /// <summary>Since when such a server has been down; 0 for any other server.</summary>
     public static long Since(FleetData fleet, FleetNode node) =>
-        fleet.ChecksOf(node.Name).Fault is { Stage: not (CheckStage.Users or CheckStage.Certificate) }
+        fleet.ChecksOf(node.Name).Fault is { Stage: not (CheckStage.Users or CheckStage.Certificate) } fault
+        && !PathChecks.Concern(fault)
         && fleet.Services.GetValueOrDefault(node.Name) is { IsDown: true, IsStopped: false } verdict
         && IsException(fleet)
             ? verdict.SinceUnixMs

@@ -61,6 +61,8 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
     /// <summary>What the system's resolver returns; <c>null</c> for an error.</summary>
     public IPAddress? Resolved { get; init; }
 
+    public PublishedPaths Paths { get; set; } = PublishedPaths.None;
+
     /// <summary>A VLESS, VMess or Trojan inbound for the fleet's users.</summary>
     public static JsonObject Inbound(string tag, string protocol = "vless", JsonNode? stream = null) =>
         new()
@@ -136,6 +138,7 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
     {
         var site = new CheckSite(SiteCertificate.Domain, targets)
         {
+            Paths = () => Paths,
             Resolve = _ =>
                 Resolved is null ? Task.FromException<IPAddress[]>(new SocketException()) : Task.FromResult<IPAddress[]>([Resolved]),
         };

@@ -23,7 +23,12 @@ internal static class HealthServices
 
     /// <summary>Registers the checks of a server that runs its own engine.</summary>
     public static IServiceCollection AddEngineChecks(this IServiceCollection services, CheckSite site) => services
-        .AddSingleton(all => site with { MainName = () => all.GetRequiredService<FleetState>().View.Fleet.MainName(site.Domain) })
+        .AddSingleton<PathSource>()
+        .AddSingleton(all => site with
+        {
+            MainName = () => all.GetRequiredService<FleetState>().View.Fleet.MainName(site.Domain),
+            Paths = () => all.GetRequiredService<PathSource>().Read(),
+        })
         .AddSingleton<RunningConfiguration>()
         .AddSingleton<CheckClient>()
         .AddSingleton<EndToEndCheck>()

@@ -69,6 +69,7 @@ internal static class Findings
         .. ContainmentReview.Findings(fleet, view),
         .. VpnFindings.UsersWithoutLink(view),
             .. VpnFindings.BrokenPanelLinks(view),
+        .. view.ClosedPaths,
         .. view.BlockedPath is { } blocked ? [blocked] : (Verdict[])[],
         .. SecretFindings.Of(fleet, view),
         .. StallFindings.Of(fleet, view.NowUnixMs),

@@ -89,6 +89,9 @@ internal sealed record NodeView
     /// <summary>The finding that users have moved to reserves, which needs the VPN config's links; <c>null</c> if they have not.</summary>
     public Verdict? BlockedPath { get; init; }
 
+    /// <summary>The findings on closed ports of ordinary paths, which need those links too.</summary>
+    public IReadOnlyList<Verdict> ClosedPaths { get; init; } = [];
+
     /// <summary>Which kinds of commands the nodes said that they know.</summary>
     public KindAnnouncements Announcements { get; init; } = KindAnnouncements.None;
 

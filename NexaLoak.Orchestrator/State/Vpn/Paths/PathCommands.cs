@@ -6,12 +6,12 @@ namespace NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 /// <summary>The reports about reserves.</summary>
 internal static class PathCommands
 {
-    /// <summary>Further reserves of a config are neither tested nor counted.</summary>
+    /// <summary>Further ports of a config are not tested, and further reserves are not counted.</summary>
     public const int MaxReserves = 16;
 
     private const int MaxNameLength = 64;
 
-    /// <summary>A voter has tested a server's reserves.</summary>
+    /// <summary>A voter has tested a server's ports.</summary>
     public static Transition Report(FleetData fleet, ReportClosedPorts report) =>
         fleet.Nodes.ContainsKey(report.Server) && AreValid([.. report.Ports])
             ? Set(fleet, report.Server, fleet.PathsOf(report.Server).WithClosed(report.Ports))

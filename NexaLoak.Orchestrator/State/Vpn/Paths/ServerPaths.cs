@@ -3,12 +3,12 @@ using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 
-/// <summary>Which of a server's reserves can be reached, and which are in use.</summary>
+/// <summary>Which of a server's paths can be reached, and which reserves are in use.</summary>
 internal sealed record ServerPaths
 {
     public static ServerPaths None { get; } = new();
 
-    /// <summary>The ports of reserves that a firewall closes, such as <c>2087/udp</c>.</summary>
+    /// <summary>The ports of paths that a voter does not reach, such as <c>2087/udp</c>.</summary>
     public ImmutableSortedSet<string> ClosedPorts { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>The users who have made requests in the last minutes, other than their apps' probes.</summary>

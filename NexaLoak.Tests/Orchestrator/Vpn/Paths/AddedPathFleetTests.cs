@@ -30,7 +30,16 @@ internal sealed class AddedPathFleetTests
         string[] links = await fleet.LinksAsync();
         Assert.That(links, Is.SupersetOf(before));
         await fleet.BrowseAsync(fleet.Import(before[0]));
-        await Eventually.ReadsAsync(() => fleet.SubscribeAsync("xray"), text => text.Contains("via", StringComparison.Ordinal), "n2 is listed");
+        await Eventually.ReadsAsync(
+            () => fleet.SubscribeAsync("xray"),
+            text => text.Contains("via", StringComparison.Ordinal),
+            "n2 is listed"
+        );
+        await Eventually.ReadsAsync(
+            () => fleet.RunAsync("vpn paths"),
+            text => text.Split('\n')[1].EndsWith("reserve; works on n1", StringComparison.Ordinal),
+            "the new path is checked"
+        );
         var entry = new IPEndPoint(fleet.Servers.AddressOf(2), fleet.Servers.VpnPort);
         using var filter = new LoopbackServer(Alone.FreePort(), (client, stop) => FilterAsync(client, entry, stop));
         string profile = await fleet.BrowseAsync(Censor(fleet.Import(links[^1])), $"{fleet.User.Url}/xray");

@@ -87,6 +87,25 @@ internal sealed class PathReviewTests
         Assert.That(PathReview.BlockedPath(fleet, PathFleet.LinksOf(fleet))?.Doing, Does.StartWith("On n2, 2 of 3 active users connect"));
     }
 
+    [TestCase("80/tcp", "", false, "Port 80/tcp is closed on n1")]
+    [TestCase("80/tcp 81/tcp", "", true, "Port 80/tcp, 81/tcp is closed on n1")]
+    [TestCase("80/tcp 81/tcp", "80/tcp 81/tcp", false, "Port 80/tcp, 81/tcp is closed on n1 and n2")]
+    public void Closed_ordinary_ports_are_a_fault_if_only_another_server_has_a_path(string own, string other, bool isFault, string finding)
+    {
+        FleetData fleet = PathFleet.Of(servers: 2, PathFleet.Config("'port': 80", "'port': 81"));
+        fleet = With(With(fleet, "n1", ServerPaths.None.WithClosed(own.Split(' '))), "n2", ServerPaths.None.WithClosed(other.Split(' ')));
+
+        Assert.That(ClosedPaths.FaultOf(fleet, fleet.Nodes["n1"], PathFleet.LinksOf(fleet)) is not null, Is.EqualTo(isFault));
+        Assert.That(ClosedPaths.Findings(fleet, PathFleet.LinksOf(fleet)).Single().Headline, Is.EqualTo(finding));
+    }
+
+    [Test]
+    public void A_path_through_a_CDN_is_untested() =>
+        Assert.That(
+            Notes(PathFleet.Of(servers: 2, PathFleet.Config("'port': 80, 'nexaloak': { 'paths': [{}, { 'address': 'cdn.test' }] }"))),
+            Has.One.StartsWith("The paths through cdn.test are untested")
+        );
+
     private static string[] Notes(FleetData fleet) => [.. PathReview.Notes(fleet, PathFleet.LinksOf(fleet))];
 
     private static FleetData With(FleetData fleet, string server, ServerPaths paths) =>

@@ -17,9 +17,14 @@ const describe = ({ name, protocol, transport, security, port, apps, workingServ
   paragraph([isolated([...new Set([protocol, transport, security])].filter(Boolean).join(" · ").toUpperCase()), " · ",
     t("port {port}", { port })]),
   note(t("Apps: {apps}", { apps: apps.join(", ") || t("none") })),
+  paths && paths.length > 1
+    ? rows(paths.map(path =>
+      [[paragraph(english(path.link.detail ?? "")), health(path)], button(t("Remove"), () => removePath(name, path.number))]))
+    : health(paths?.find(path => path.link.works) ?? { workingServers, failingServers }),
+];
+
+const health = ({ workingServers, failingServers }: Pick<InboundStatus, "workingServers" | "failingServers">): Child => [
   workingServers.length > 0 && withIcon("check", "well", t("Works on {count:# server|# servers}", { count: workingServers.length })),
   failingServers.length > 0 && withIcon("cross", "needs-you", t("Fails on {servers}", { servers: failingServers.join(", ") })),
   workingServers.length + failingServers.length === 0 && withIcon("question", "quiet", t("Not tested yet")),
-  paths && paths.length > 1 && rows(paths.map(path =>
-    [english(path.link.detail ?? ""), button(t("Remove"), () => removePath(name, path.number))])),
 ];

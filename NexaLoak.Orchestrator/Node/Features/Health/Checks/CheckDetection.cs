@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -13,7 +14,8 @@ internal sealed partial class CheckDetection(
     FleetProposer proposer,
     CheckOptions options,
     TimeProvider time,
-    ILogger<CheckDetection> logger
+    ILogger<CheckDetection> logger,
+    OfferedPaths? paths = null
 ) : LeaderController(raft, time, logger)
 {
     // How many passes a voter's log may be behind before its reports count as outdated.
@@ -49,6 +51,11 @@ internal sealed partial class CheckDetection(
             CheckFault? known = fleet.ChecksOf(node.Name).Fault;
             CheckFault? failed = CheckJudge.Judge(fleet, node, current, proposer.NowUnixMs, out bool hasEvidence);
             failed = UpdateLag.IsLag(failed) ? null : failed;
+            if (paths is not null && !fleet.PathsOf(node.Name).ClosedPorts.IsEmpty)
+            {
+                failed ??= ClosedPaths.FaultOf(fleet, node, paths.All(fleet));
+            }
+
             if (!hasEvidence)
             {
                 _failing.Pause(node.Name);

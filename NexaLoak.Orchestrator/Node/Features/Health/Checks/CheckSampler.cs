@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 
@@ -39,7 +40,7 @@ internal sealed class CheckSampler(CheckOptions options, TimeProvider time)
         // Rounds do not fall on the due time. Counting from it keeps the average rate.
         _due = (Now - _due < options.Interval ? _due : Now) + interval;
         _next = (_next + 1) % _results.Length;
-        return await succeeds(_results[_next]) != _results[_next].IsFailure;
+        return await succeeds(_results[_next]) == (_results[_next].Stage == CheckStage.None);
     }
 
     /// <summary>Stores the results of a full round.</summary>

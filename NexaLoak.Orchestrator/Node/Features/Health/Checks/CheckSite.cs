@@ -10,6 +10,9 @@ internal sealed record CheckSite(string Domain, IReadOnlyList<Uri> Targets)
     /// <summary>Returns the fleet's main name, which takes the place of <see cref="Domain"/>.</summary>
     public Func<string?> MainName { get; init; } = () => null;
 
+    /// <summary>Returns this server's paths.</summary>
+    public Func<PublishedPaths> Paths { get; init; } = () => PublishedPaths.None;
+
     /// <summary>The system's resolver.</summary>
     public Func<string, Task<IPAddress[]>> Resolve { get; init; } = System.Net.Dns.GetHostAddressesAsync;
 }

@@ -23,4 +23,10 @@ internal sealed record CheckedInbound(string Name, IPEndPoint EndPoint, JsonObje
 
     /// <summary>Whether users have other inbounds to use first, so that a failure of this one only raises an alert.</summary>
     public bool IsReserve { get; init; }
+
+    /// <summary>Whether it is one of the <see cref="PublishedPaths"/>, and not the inbound's own port and settings.</summary>
+    public bool IsPath { get; init; }
+
+    /// <summary>Whether the port may exist only on a NAT router, so that a refused connection proves nothing.</summary>
+    public bool MayBeTranslated { get; init; }
 }

@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 
-/// <summary>Checks every inbound of this server's engine at once. Thread-safe.</summary>
+/// <summary>Checks the inbounds of this server's engine, and the paths that lead to them. Thread-safe.</summary>
 internal sealed class EndToEndCheck(
     CheckSite site,
     CheckOptions options,
@@ -26,6 +26,7 @@ internal sealed class EndToEndCheck(
     private readonly ConcurrentDictionary<string, string> _pins = new(StringComparer.Ordinal);
 
     private readonly CheckSampler _sampler = new(options, time);
+    private readonly PathRotation _rotation = new();
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<EndToEndResult>> RunAsync(CancellationToken cancellationToken)
@@ -52,14 +53,18 @@ internal sealed class EndToEndCheck(
     public Task<IDisposable> PauseAsync(CancellationToken cancellationToken) => client.PauseAsync(cancellationToken);
 
     /// <summary>Runs one round in full.</summary>
-    public Task<CheckRound> RunRoundAsync(CancellationToken cancellationToken) => RunRoundAsync(TimeSpan.Zero, cancellationToken);
+    public Task<CheckRound> RunRoundAsync(CancellationToken cancellationToken) =>
+        RunRoundAsync(TimeSpan.Zero, new PathRotation(), cancellationToken);
 
-    /// <summary>Runs one round. Rounds with a sampling interval must not overlap.</summary>
+    /// <summary>Runs one of the periodic rounds, which must not overlap.</summary>
     /// <param name="sampling">Unless zero, REALITY inbounds whose results are stable get one request per this interval in total.</param>
     /// <param name="cancellationToken">Cancels the round.</param>
-    public async Task<CheckRound> RunRoundAsync(TimeSpan sampling, CancellationToken cancellationToken)
+    public Task<CheckRound> RunRoundAsync(TimeSpan sampling, CancellationToken cancellationToken) =>
+        RunRoundAsync(sampling, _rotation, cancellationToken);
+
+    private async Task<CheckRound> RunRoundAsync(TimeSpan sampling, PathRotation rotation, CancellationToken cancellationToken)
     {
-        Task<CheckRound> work = CheckAllAsync(sampling, cancellationToken);
+        Task<CheckRound> work = CheckAllAsync(sampling, rotation, cancellationToken);
         bool isStarved = await StallMeter.IsStarvedDuringAsync(work, time);
         CheckRound round = await work;
         return isStarved && round.Results.Any(result => result is { IsFailure: true, IsRequest: true })
@@ -70,7 +75,7 @@ internal sealed class EndToEndCheck(
             : round;
     }
 
-    private async Task<CheckRound> CheckAllAsync(TimeSpan sampling, CancellationToken cancellationToken)
+    private async Task<CheckRound> CheckAllAsync(TimeSpan sampling, PathRotation rotation, CancellationToken cancellationToken)
     {
         try
         {
@@ -82,10 +87,11 @@ internal sealed class EndToEndCheck(
             bool isXray = settings.EngineOf(root) is EngineKind.Xray;
             string domain = site.MainName() ?? site.Domain;
             (List<CheckedInbound> inbounds, List<CheckResult> skipped) = InboundReader.Read(root, vpn.CheckUser(), domain, isXray);
+            AddPaths(inbounds, skipped, isXray);
             CheckRound round =
                 inbounds.Count == 0
                     ? new CheckRound([])
-                    : await CheckAsync(inbounds, root["transport"], isXray, sampling, cancellationToken);
+                    : await CheckAsync(inbounds, root["transport"], isXray, sampling, rotation, cancellationToken);
             return round with { Results = [.. round.Results, .. skipped] };
         }
         catch (OperatorException error)
@@ -94,17 +100,37 @@ internal sealed class EndToEndCheck(
         }
     }
 
+    private void AddPaths(List<CheckedInbound> inbounds, List<CheckResult> skipped, bool isXray)
+    {
+        try
+        {
+            PathReader.Add(inbounds, skipped, site.Paths(), vpn.CheckUser(), isXray);
+        }
+        catch (OperatorException error)
+        {
+            // The engine still runs its last config.
+            skipped.Add(new CheckResult("", "", CheckStage.Unchecked, $"the client paths: {error.Message}"));
+        }
+    }
+
     private async Task<CheckRound> CheckAsync(
         List<CheckedInbound> inbounds,
         JsonNode? transport,
         bool isXray,
         TimeSpan sampling,
+        PathRotation rotation,
         CancellationToken cancellationToken
     )
     {
         using var start = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         start.CancelAfter(1.5 * options.StepTimeout);
-        Handshake[] handshakes = await Task.WhenAll(inbounds.Select(inbound => ShakeHandsAsync(inbound, cancellationToken)));
+        CheckRound?[] standing = rotation.Next(inbounds);
+        Handshake[] handshakes = await Task.WhenAll(
+            inbounds.Select(
+                (inbound, index) =>
+                    standing[index] is null ? ShakeHandsAsync(inbound, cancellationToken) : Task.FromResult(new Handshake(Failure: null))
+            )
+        );
         IReadOnlyList<Tunnel> tunnels;
         try
         {
@@ -129,9 +155,11 @@ internal sealed class EndToEndCheck(
                 (inbound, index) =>
                     isConfirmed && inbound.RealityTarget is not null
                         ? Task.FromResult(new CheckRound([.. _sampler.Results.Where(result => result.Inbound == inbound.Name)]))
-                        : CheckInboundAsync(inbound, handshakes[index], tunnels[index], cancellationToken)
+                    : standing[index] is { } known && (sampling == TimeSpan.Zero || inbound.RealityTarget is null) ? Task.FromResult(known)
+                    : CheckInboundAsync(inbound, handshakes[index], tunnels[index], cancellationToken)
             )
         );
+        rotation.Remember(inbounds, rounds);
         if (!isConfirmed && sampling > TimeSpan.Zero)
         {
             IEnumerable<CheckRound> reality = rounds.Where((_, index) => inbounds[index].RealityTarget is not null);
@@ -169,9 +197,9 @@ internal sealed class EndToEndCheck(
         CancellationToken cancellationToken
     )
     {
-        if (handshake.Failure is { } failure)
+        if (handshake.Failure is not null)
         {
-            return new CheckRound(Weigh(_requests.FailAll(inbound, CheckStage.Handshake, failure)));
+            return new CheckRound(Weigh(_requests.FailAll(inbound, handshake)));
         }
 
         CheckResult[] results = await _requests.RunAsync(inbound, tunnel, cancellationToken);

@@ -19,6 +19,12 @@ internal sealed class InboundCheck(CheckSite site, CheckOptions options)
     public CheckResult[] FailAll(CheckedInbound inbound, CheckStage stage, string detail) =>
         [.. site.Targets.Select(target => new CheckResult(inbound.Name, target.AbsoluteUri, stage, detail))];
 
+    /// <summary>The results for a failed handshake.</summary>
+    public CheckResult[] FailAll(CheckedInbound inbound, Handshake handshake) =>
+        inbound.MayBeTranslated && !handshake.WasAccepted
+            ? FailAll(inbound, CheckStage.Unchecked, $"behind NAT, port {inbound.EndPoint.Port} is tested only from outside")[..1]
+            : FailAll(inbound, CheckStage.Handshake, handshake.Failure!);
+
     /// <summary>One result for each target.</summary>
     public async Task<CheckResult[]> RunAsync(CheckedInbound inbound, Tunnel tunnel, CancellationToken cancellationToken)
     {
@@ -46,7 +52,9 @@ internal sealed class InboundCheck(CheckSite site, CheckOptions options)
         string? failure = (await handshake).Failure;
         string silence = inbound.IsDatagram ? $"UDP port {inbound.EndPoint.Port} does not answer, or " : "";
         return echo.Status == (int)HttpStatusCode.Forbidden ? null
-            : failure is not null ? FailAll(inbound, CheckStage.Handshake, failure)
+            : failure is not null ? FailAll(inbound, await handshake)
+            : inbound.IsPath
+                ? FailAll(inbound, CheckStage.Authentication, $"no request to port {inbound.EndPoint.Port} reaches the inbound")
             : FailAll(inbound, CheckStage.Authentication, $"{silence}the engine does not accept the check user");
     }
 

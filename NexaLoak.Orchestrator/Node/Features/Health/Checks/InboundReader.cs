@@ -14,8 +14,10 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// <summary>Derives from an engine's configuration how a client connects to each inbound. A pure function.</summary>
 internal static class InboundReader
 {
-    /// <summary>The most inbounds that are checked, so that their results fit in one report.</summary>
+    /// <summary>The most inbounds and paths that are checked, so that their results fit in one report.</summary>
     public const int MaxInbounds = 20;
+
+    public const string PlaintextRefusal = "Xray does not connect to a public address without TLS";
 
     private const int MaxNameLength = 64;
 
@@ -60,6 +62,10 @@ internal static class InboundReader
         return (inbounds, skipped);
     }
 
+    /// <summary>Whether Xray would refuse the client's whole configuration for an entry at an address.</summary>
+    public static bool IsPlaintext(ClientServer entry, IPAddress address) =>
+        entry is { Security: "none", Protocol: "vless" or "trojan", Encryption: "none" } && !IPAddress.IsLoopback(address);
+
     private static InboundRoute RouteTo(InboundParser parser, JsonObject inbound, string user)
     {
         JsonObject settings = inbound["settings"] as JsonObject ?? [];
@@ -96,10 +102,8 @@ internal static class InboundReader
         var result = new CheckedInbound(NameOf(inbound), endPoint, outbound) { IsDatagram = server.IsDatagram };
         switch (server)
         {
-            // Xray would refuse the client's whole configuration.
-            case { Security: "none", Protocol: "vless" or "trojan", Encryption: "none" }
-                when isXray && !IPAddress.IsLoopback(endPoint.Address):
-                throw new NotSupportedException("Xray does not connect to a public address without TLS");
+            case { Security: "none" } when isXray && IsPlaintext(server, endPoint.Address):
+                throw new NotSupportedException(PlaintextRefusal);
             case { Security: "tls" }:
                 stream["security"] = "tls";
                 stream["tlsSettings"] = new JsonObject

@@ -49,12 +49,19 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
 
         bool hasIpv6 = fleet.Ipv6.ContainsKey(node.Name);
         bool isPrivate = Disclosure.IsPrivate(fleet, node);
+        ClientServer[] served = [.. template.Entries.Where(entry => !isPrivate || entry.Protocol != HysteriaInbounds.Protocol)];
+        ClientServer[] open = [.. served.Where(entry => !entry.IsClosedOn(fleet.PathsOf(node.Name)))];
+
+        // A server without an open port is taken out of service if another has one. An empty list would erase the app's links.
         return
         [
-            .. template
-                .Entries.Where(entry => !isPrivate || entry.Protocol != HysteriaInbounds.Protocol)
-                .Where(entry => !entry.IsClosedOn(fleet.PathsOf(node.Name)))
-                .Select(entry => entry.With(user.LinkSettings) with { Id = user.CredentialFor(entry.Protocol), ReachesIpv6 = hasIpv6 }),
+            .. (open.Length > 0 ? open : served).Select(entry =>
+                entry.With(user.LinkSettings) with
+                {
+                    Id = user.CredentialFor(entry.Protocol),
+                    ReachesIpv6 = hasIpv6,
+                }
+            ),
         ];
     }
 

@@ -87,7 +87,8 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
     // Groups may differ in their flow. One without a link is what the operator needs to hear of.
     private (ClientServer? Server, VpnFeature Link) LinkOf(JsonObject inbound, ClientPath path)
     {
-        (ClientServer? server, string? refusal) = InboundParser.SeatsOf(inbound)
+        (ClientServer? server, string? refusal) = InboundParser
+            .SeatsOf(inbound)
             .Select(seat => _parser.ForApp(inbound, seat, id: "", path))
             .MaxBy(entry => entry.Server is null);
         return (server, server is null ? Unless(refusal) : new VpnFeature(Works: true, Summary(server)));
@@ -110,10 +111,26 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
             [.. ClientApps.For(system: null, links).Select(app => app.Name)],
             [.. servers[ServiceState.Up]],
             [.. servers[ServiceState.Down]],
-            InboundParser.SeatsOf(inbound).Any() ? [.. ClientPath.Of(inbound).Select(PathStatusOf)] : []
+            InboundParser.SeatsOf(inbound).Any() ? [.. ClientPath.Of(inbound).Select(path => StatusOf(inbound, path, fleet))] : []
         );
+    }
 
-        ClientPathStatus PathStatusOf(ClientPath path) => new(path.Number, LinkOf(inbound, path).Link);
+    private ClientPathStatus StatusOf(JsonObject inbound, ClientPath path, FleetData fleet)
+    {
+        (ClientServer? entry, VpnFeature link) = LinkOf(inbound, path);
+        if (entry is null)
+        {
+            return new ClientPathStatus(path.Number, link, [], []);
+        }
+
+        ILookup<ServiceState, string> servers = InboundHealth.Of(fleet, entry.CheckName);
+        string[] closed = [.. servers.SelectMany(names => names).Where(name => entry.IsClosedOn(fleet.PathsOf(name)))];
+        return new ClientPathStatus(
+            path.Number,
+            link,
+            [.. servers[ServiceState.Up].Except(closed)],
+            [.. servers[ServiceState.Down].Union(closed)]
+        );
     }
 
     private VpnFeature Subscription()

@@ -3,7 +3,7 @@ using NexaLoak.Orchestrator.Features.Users;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 
-/// <summary>The network access of <see cref="ReserveTester"/>.</summary>
+/// <summary>The network access of <see cref="PortTester"/>.</summary>
 internal interface IReserveProbe
 {
     /// <summary>Whether a TCP or Hysteria2 entry's port answers at an address, within a few seconds.</summary>

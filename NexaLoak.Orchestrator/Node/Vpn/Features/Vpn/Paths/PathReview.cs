@@ -13,23 +13,34 @@ internal static class PathReview
     /// <summary>The warning for a config that one rule would stop; <c>null</c> if there is no such rule.</summary>
     /// <remarks>A shared fingerprint is left out, because it implies that TCP is shared.</remarks>
     public static string? SharedRules(IEnumerable<OfferedLink> links, IReadOnlyList<string> names) =>
-        BlockRule.SharedBy(links.Select(link => link.Server!), names).Where(rule => rule.Fingerprint.Length == 0).ToArray() is { Length: > 0 } rules
+        BlockRule.SharedBy(links.Select(link => link.Server!), names).Where(rule => rule.Fingerprint.Length == 0).ToArray()
+            is { Length: > 0 } rules
             ? $"One firewall rule against {Describe(rules).Text} would stop all users."
             : null;
 
-    /// <summary>Notes on closed reserves, and on what all remaining paths share. The fleet works, so they are no findings.</summary>
+    /// <summary>Notes on closed reserves, untested paths, and what all open paths share. They are no findings.</summary>
     public static IEnumerable<string> Notes(FleetData fleet, OfferedLink[] links)
     {
         FleetNode[] servers = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).CountsAsCapacity)];
         IEnumerable<IGrouping<string, string>> closed =
             from node in servers
-            let ports = links.Where(link => IsClosed(node, link)).Select(link => link.Server!.PortName).Distinct().ToArray()
+            let ports = links
+                .Where(link => link.Server!.IsReserve && IsClosed(node, link))
+                .Select(link => link.Server!.PortName)
+                .Distinct()
+                .ToArray()
             where ports.Length > 0
             group node.Name by Words.List(ports);
         foreach (IGrouping<string, string> same in closed)
         {
             yield return $"A firewall closes {same.Key} of {Words.List([.. same])}, so subscriptions omit those reserves. "
                 + "To offer them, open the ports, also at the hosting company.";
+        }
+
+        string[] own = [.. fleet.Vpn.Names, .. fleet.Nodes.Values.Select(node => node.Address)];
+        if (links.Where(link => link.Server!.HasFixedHost).Select(link => link.Server!.Host).Except(own).ToArray() is [_, ..] foreign)
+        {
+            yield return $"The paths through {Words.List(foreign)} are untested, because they lead outside the fleet. Try a user's link.";
         }
 
         if (SharedRules(links.Where(link => servers.Any(node => !IsClosed(node, link))), NamesOf(fleet)) is { } shared)

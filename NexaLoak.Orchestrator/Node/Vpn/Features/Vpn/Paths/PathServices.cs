@@ -12,5 +12,5 @@ internal static class PathServices
 
     /// <summary>Registers what only voters do.</summary>
     public static IServiceCollection AddPathReview(this IServiceCollection services) =>
-        services.AddSingleton<IStatusSource, PathStatus>().AddController<ReserveTester>();
+        services.AddSingleton<IStatusSource, PathStatus>().AddController<PortTester>();
 }

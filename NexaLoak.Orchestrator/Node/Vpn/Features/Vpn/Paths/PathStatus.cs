@@ -13,10 +13,11 @@ internal sealed class PathStatus(OfferedPaths paths) : IStatusSource
 
     /// <inheritdoc/>
     public NodeView AddToView(NodeView own, FleetData fleet) =>
-        own.IsFresh && fleet.Paths.Values.Any(server => !server.ReserveUsers.IsEmpty)
+        own.IsFresh && fleet.Paths.Values.Any(server => !server.ReserveUsers.IsEmpty || !server.ClosedPorts.IsEmpty)
             ? own with
             {
                 BlockedPath = PathReview.BlockedPath(fleet, paths.All(fleet)),
+                ClosedPaths = [.. ClosedPaths.Findings(fleet, paths.All(fleet))],
             }
             : own;
 }

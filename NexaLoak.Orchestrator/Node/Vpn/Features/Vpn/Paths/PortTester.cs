@@ -5,20 +5,22 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 
-/// <summary>Tests from outside that the ports of each server's reserves are open. Many hosting companies close all but a few.</summary>
-internal sealed class ReserveTester(
+/// <summary>Tests from outside that the ports of each server's paths are open. Many hosting companies close all but a few.</summary>
+internal sealed class PortTester(
     OfferedPaths paths,
     IReserveProbe probe,
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
     TimeProvider time,
-    ILogger<ReserveTester> logger
+    ILogger<PortTester> logger
 ) : Controller(time, logger)
 {
     // The tests outlast a restart of the engine, and the time in which a node opens its own firewall.
@@ -39,22 +41,23 @@ internal sealed class ReserveTester(
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
         (FleetData fleet, RaftStatus status) = (state.View.Fleet, raft.Status);
-        ClientServer[] reserves = status.IsReady ? [.. paths.Reserves(fleet).Select(link => link.Server!).Where(CanBeTested)] : [];
+        ClientServer[] ports = status.IsReady ? [.. PortsToTest(fleet)] : [];
         FleetNode[] servers =
         [
             .. from node in fleet.Nodes.Values
-            where status.IsReady && (reserves.Length > 0 || !fleet.PathsOf(node.Name).ClosedPorts.IsEmpty)
-            where fleet.Server(node) is { Works: true, IsConnected: true, HasPublicAddress: true }
+            where status.IsReady && (ports.Length > 0 || !fleet.PathsOf(node.Name).ClosedPorts.IsEmpty)
+            where fleet.Server(node) is { IsConnected: true, HasPublicAddress: true }
             where !Overload.IsReported(fleet, node.Name)
             where fleet.DocumentOn(node.Name).Version == fleet.Vpn.Version
             where OutsideTester.Of(fleet, node, status.Leader.Value)?.RaftId == raft.Id.Value
             select node,
         ];
 
-        // A private server runs no Hysteria2.
+        // A private server runs no Hysteria2. A server that is down has its closed ports tested, because they may be the reason.
         IEnumerable<Task<Test>> tests =
             from node in servers
-            from entry in reserves.DistinctBy(entry => entry.PortName)
+            from entry in ports
+            where fleet.Server(node).Works || entry.IsClosedOn(fleet.PathsOf(node.Name))
             where !(entry.IsDatagram && Disclosure.IsPrivate(fleet, node))
             select TestIfDueAsync(node.Address, entry, cancellationToken);
         _tests = (await Task.WhenAll(tests)).ToDictionary(test => (test.Address, test.Port));
@@ -77,6 +80,16 @@ internal sealed class ReserveTester(
             }
         }
     }
+
+    // The service probes watch vpn.port.
+    private IEnumerable<ClientServer> PortsToTest(FleetData fleet) =>
+        paths
+            .All(fleet)
+            .Select(link => link.Server!)
+            .Where(entry => CanBeTested(entry) && (entry.IsReserve || FleetVersion.IsActive(fleet, 6)))
+            .Where(entry => entry.IsDatagram || entry.Port != fleet.NodeByRaftId(raft.Id.Value)?.ServicePort)
+            .DistinctBy(entry => entry.PortName)
+            .Take(PathCommands.MaxReserves);
 
     // Other transports over UDP answer only their own clients.
     private static bool CanBeTested(ClientServer entry) => !entry.HasFixedHost && (!entry.IsDatagram || entry.Network == "hysteria");

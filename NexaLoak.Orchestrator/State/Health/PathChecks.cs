@@ -1,0 +1,12 @@
+namespace NexaLoak.Orchestrator.Fleet.Health;
+
+/// <summary>Names the check of a client path, which takes the place of the inbound's name in results and faults.</summary>
+internal static class PathChecks
+{
+    private const string Separator = ", path ";
+
+    public static string NameOf(string inbound, int number) => $"{inbound}{Separator}{number}";
+
+    /// <summary>Whether a fault concerns a path. Inbounds are judged first, so the cause then lies outside the engine.</summary>
+    public static bool Concern(CheckFault fault) => fault.Detail.Contains(Separator, StringComparison.Ordinal);
+}
