@@ -55,7 +55,7 @@ internal sealed class StateFingerprint
 
     private static ulong Combine(ulong first, ulong second) => ElectionTimer.Mix(ElectionTimer.Mix(first + 1) + second);
 
-    /// <summary>JSON replaces half of a surrogate pair. That is only noted, so that a truncated text cannot prevent all snapshots.</summary>
+    /// <summary>JSON replaces half of a surrogate pair. That is only noted, so that a cut text cannot prevent snapshots.</summary>
     private static ulong HashScalar(object value, Member member)
     {
         object stored = value switch
