@@ -16,7 +16,6 @@ internal static class StatusCommand
     private const int Old = 3;
     private const int UsualPort = 7480;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
     private static readonly ApiJson Indented = new(new JsonSerializerOptions(JsonSerializerDefaults.Web) { WriteIndented = true });
 
     private static readonly Option<Uri?> Api = new("--api")
@@ -103,18 +102,18 @@ internal static class StatusCommand
     {
         if (arguments.GetValue(Api) is { } named)
         {
-            return (new StatusClient(Patience, token: RemoteNode.Token), named);
+            return (new StatusClient(StatusClient.DefaultTimeout, token: RemoteNode.Token), named);
         }
 
         if (arguments.GetValue(LocalNode.Config) is null && RemoteNode.FromEnvironment() is { } remote)
         {
-            return (new StatusClient(Patience, token: remote.Token), remote.Api);
+            return (new StatusClient(StatusClient.DefaultTimeout, token: remote.Token), remote.Api);
         }
 
         NodeConfiguration node = LocalNode.Read(arguments);
         return node.ApiTls is null && node.IsApiOpen
-            ? (new StatusClient(Patience), new Uri($"http://{node.Api}/"))
-            : (new StatusClient(Patience, OperatorSocket.PathIn(node.DataDirectory)), new Uri("http://operator/"));
+            ? (new StatusClient(StatusClient.DefaultTimeout), new Uri($"http://{node.Api}/"))
+            : (new StatusClient(StatusClient.DefaultTimeout, OperatorSocket.PathIn(node.DataDirectory)), new Uri("http://operator/"));
     }
 
     // Somebody who sets COLUMNS means it, as 'watch' does, whose output is no terminal.

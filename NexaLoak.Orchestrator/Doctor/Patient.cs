@@ -11,8 +11,6 @@ namespace NexaLoak.Orchestrator.Doctor;
 /// <param name="IsRunning">Whether it answers.</param>
 internal sealed record Patient(NodeConfiguration Configuration, bool Votes, bool IsRunning)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
-
     /// <summary>What it reports; <c>null</c> while it does not run.</summary>
     public NodeStatus? Status { get; init; }
 
@@ -36,7 +34,8 @@ internal sealed record Patient(NodeConfiguration Configuration, bool Votes, bool
     {
         // An API with TLS or without open access answers only at the operator's socket without a token.
         bool isOpen = configuration.ApiTls is null && configuration.IsApiOpen;
-        using var client = new StatusClient(Patience, isOpen ? null : OperatorSocket.PathIn(configuration.DataDirectory));
+        string? socket = isOpen ? null : OperatorSocket.PathIn(configuration.DataDirectory);
+        using var client = new StatusClient(StatusClient.DefaultTimeout, socket);
         try
         {
             NodeStatus status = await client.GetAsync(new Uri(isOpen ? $"http://{configuration.Api}/" : "http://operator/"), cancellationToken);

@@ -25,7 +25,7 @@ internal static class Alone
     /// <summary>True when the node answers, has registered, and knows a leader.</summary>
     public static async Task<bool> IsServingAsync(Uri api)
     {
-        using var client = new StatusClient(TimeSpan.FromSeconds(5));
+        using var client = new StatusClient(StatusClient.DefaultTimeout);
         try
         {
             NodeStatus status = await client.GetAsync(api, CancellationToken.None);

@@ -78,7 +78,7 @@ public sealed class ReleasedFleetTests
 
     private static async Task<NodeStatus[]> LookAsync(ReleasedFleet fleet)
     {
-        using var client = new StatusClient(TimeSpan.FromSeconds(5));
+        using var client = new StatusClient(StatusClient.DefaultTimeout);
         try
         {
             return await Task.WhenAll(fleet.Nodes.Select(node => client.GetAsync(fleet.ApiOf(node), CancellationToken.None)));

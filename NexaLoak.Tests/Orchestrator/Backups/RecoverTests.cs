@@ -55,7 +55,7 @@ public sealed class RecoverTests
 
     private static async Task<bool> AnswersAsync(Uri api)
     {
-        using var client = new StatusClient(TimeSpan.FromSeconds(5));
+        using var client = new StatusClient(StatusClient.DefaultTimeout);
         try
         {
             return (await client.GetAsync(api, CancellationToken.None)).LastIndex > 0;

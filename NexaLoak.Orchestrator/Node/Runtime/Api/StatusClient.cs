@@ -8,6 +8,9 @@ namespace NexaLoak.Orchestrator.Api;
 /// <summary>Asks nodes for their status. Safe to use from any thread.</summary>
 internal sealed class StatusClient : IDisposable
 {
+    /// <summary>How long commands wait. Operators ask for the status just when a server is overloaded, or their line is poor.</summary>
+    public static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
+
     private readonly HttpClient _http;
 
     /// <param name="timeout">How long an answer may take.</param>
