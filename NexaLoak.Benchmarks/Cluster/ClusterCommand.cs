@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
+using NexaLoak.Benchmarks.Cluster.Own;
 using NexaLoak.Benchmarks.Cluster.Peers;
 
 namespace NexaLoak.Benchmarks.Cluster;
@@ -30,7 +31,7 @@ internal static class ClusterCommand
         Option<string[]> peers = Names("--peers", "Systems to compare with", [.. PeerCatalog.Names, "none"], PeerCatalog.Names);
         var reads = new Option<bool>("--reads") { Description = "Add the rows 'reads' and 'leases'." };
         var failOver = new Option<bool>("--failover") { Description = "Add the rows 'failover', which include startup." };
-        var full = new Option<bool>("--full") { Description = "Measure the published rows: all but 'leases'. Takes up to two hours." };
+        var full = new Option<bool>("--full") { Description = "Measure all rows but 'leases'. Takes up to two hours by default." };
         var quick = new Option<bool>("--quick") { Description = "One short round of each published kind of row, in a few minutes." };
         var etcd = new Option<FileInfo>("--etcd") { Description = "An etcd binary to use instead of Debian's.", HelpName = "FILE" };
         var goPath = new Option<DirectoryInfo>("--gopath") { Description = "A GOPATH with another hashicorp/raft.", HelpName = "PATH" };
@@ -38,7 +39,11 @@ internal static class ClusterCommand
         goPath.AcceptExistingOnly();
         var plainText = new Option<bool>("--plain-text") { Description = "Measure ours without TLS too." };
         var jit = new Option<bool>("--jit") { Description = "Run the .NET libraries with the JIT compiler instead of Native AOT." };
-        var baseline = new Option<string?>("--baseline") { Description = "Another checkout to build and measure too.", HelpName = "PATH" };
+        var baseline = new Option<string?>("--baseline")
+        {
+            Description = "Another checkout to build and measure too, or the folder of a build of this program, which implies --jit.",
+            HelpName = "PATH",
+        };
         var csv = new Option<string?>("--csv") { Description = "Where to write each measurement.", HelpName = "FILE" };
         var markdown = new Option<string?>("--markdown") { Description = "Where to write the medians as a table in Markdown.", HelpName = "FILE" };
         var picture = new Option<string?>("--picture") { Description = "Where to draw the throughput rows, as SVG.", HelpName = "FILE" };
@@ -70,7 +75,7 @@ internal static class ClusterCommand
                 Peers = parsed.GetValue(peers)!,
                 Etcd = parsed.GetValue(etcd)?.FullName,
                 GoPath = parsed.GetValue(goPath)?.FullName,
-                Jit = parsed.GetValue(jit),
+                Jit = parsed.GetValue(jit) || OwnSystem.FindBuild(parsed.GetValue(baseline)) is not null,
                 PlainText = parsed.GetValue(plainText),
                 Baseline = parsed.GetValue(baseline),
                 Csv = parsed.GetValue(csv),

@@ -12,26 +12,29 @@ internal static class OwnSystem
 {
     public const string Name = "Raft.Core";
 
+    private const string Program = "NexaLoak.Benchmarks.dll";
     private const string Baseline = "baseline";
     private const string Promise = "synced on a majority; mutual TLS";
 
     /// <summary>Builds what the options ask for.</summary>
     public static async Task<IReadOnlyList<ISystem>> PrepareAsync(ClusterOptions options)
     {
-        string? baseline = options.Baseline is { } path ? FindCheckout(path) : null;
+        string? build = FindBuild(options.Baseline);
+        string? baseline = build is null && options.Baseline is { } path ? RequireCheckout(path) : null;
         List<ISystem> systems = [];
         if (options.Rows.Any(static row => row.Kind != RowKind.Service))
         {
-            string[] command = await BuildNodeAsync(options.Jit, checkout: null);
+            string[] command = build is null ? await BuildNodeAsync(options.Jit, checkout: null) : CommandOf(AppContext.BaseDirectory);
             systems.AddRange(new Library(Name, Promise, HasLeases: true, command), new TypedSystem(command), new TypedService(command));
             if (options.PlainText)
             {
                 systems.Add(new Library("no-tls", "synced on a majority; plaintext", HasLeases: true, [.. command, OwnNode.PlainText]));
             }
 
-            if (baseline is not null)
+            if (options.Baseline is not null)
             {
-                systems.Add(new Library(Baseline, Promise, HasLeases: true, await BuildNodeAsync(options.Jit, baseline)));
+                string[] other = build is null ? await BuildNodeAsync(options.Jit, baseline) : CommandOf(build);
+                systems.Add(new Library(Baseline, Promise, HasLeases: true, other));
             }
 
             systems.Add(new FloorSystem(command));
@@ -49,6 +52,15 @@ internal static class OwnSystem
         return systems;
     }
 
+    /// <summary>The folder of the build of this program that a path names; <c>null</c> if it names none.</summary>
+    public static string? FindBuild(string? path) =>
+        (Path.GetExtension(path) == ".dll" ? Path.GetDirectoryName(Path.GetFullPath(path!)) : path) is { Length: > 0 } folder
+        && File.Exists(Path.Combine(folder, Program))
+            ? Path.GetFullPath(folder)
+            : null;
+
+    private static string[] CommandOf(string build) => ["dotnet", "exec", Path.Combine(build, Program), "cluster", "node"];
+
     private static async Task<string[]> BuildNodeAsync(bool jit, string? checkout)
     {
         string program = Path.Combine(await PeerTools.PublishAsync("Own/Node", native: !jit, checkout), "own-node");
@@ -58,17 +70,10 @@ internal static class OwnSystem
     private static async Task<SampleService> BuildSampleAsync(string name, string? checkout) =>
         new(name, Path.Combine(await PeerTools.PublishAsync("../../docs/samples/KeyValue", native: false, checkout), "KeyValue.dll"));
 
-    /// <summary>The path may also be that of a build inside the checkout.</summary>
-    private static string FindCheckout(string path)
-    {
-        for (string? folder = Path.GetFullPath(path); Path.Exists(folder); folder = Path.GetDirectoryName(folder))
-        {
-            if (Directory.Exists(Path.Combine(folder, PeerTools.SourcesInCheckout)))
-            {
-                return folder;
-            }
-        }
-
-        throw new OperatorException($"--baseline: {path} is not a checkout of this repository. Create one with 'git worktree add'.");
-    }
+    private static string RequireCheckout(string path) =>
+        path.Length > 0 && Directory.Exists(Path.Combine(path, PeerTools.SourcesInCheckout))
+            ? Path.GetFullPath(path)
+            : throw new OperatorException(
+                $"--baseline: {path} is neither a checkout nor a folder with {Program}. Create a checkout with 'git worktree add'."
+            );
 }
