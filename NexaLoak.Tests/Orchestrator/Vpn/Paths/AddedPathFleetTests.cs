@@ -10,6 +10,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Paths;
 /// <summary>Follows the guide for blocks with real Xray.</summary>
 [Platform("Linux")]
 [Nightly]
+[RealFleet]
 internal sealed class AddedPathFleetTests
 {
     private const string Allowed = "allowed.test";

@@ -7,6 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Paths;
 /// <summary>Two servers with real Xray behind nginx, which terminates TLS and rewrites the path.</summary>
 [Platform("Linux")]
 [Nightly]
+[RealFleet]
 internal sealed class ReverseProxyFleetTests
 {
     private readonly int _publicPort = Alone.FreePort();
