@@ -44,6 +44,7 @@ internal sealed class BlockScoreTests
     [Long]
     [TestCase(5035)]
     [TestCase(5094)]
+    [TestCase(7042)]
     public void A_block_that_ends_during_a_round_bans_no_server(int seed)
     {
         var campaign = CensorCampaign.Draw(seed, Days);

@@ -63,7 +63,7 @@ internal sealed class RoundSchedule(ISharedSource source)
         // A server that answers lets the held bans take effect, so their blocks must be confirmed at the same time.
         bool IsRetested(FleetNode node) =>
             due.Any(one => one.Address == node.Address)
-            || (fleet.Bans.Of(node) is { State: BanState.Held } && due.Any(one => _rounds[one] == 0));
+            || (fleet.Bans.Of(node) is { State: BanState.Held } && due.Any(one => _rounds[one] == 0 || one.Reason == Retest.Kind.Failure));
 
         // A network that alone is offline tells nothing. One that finds no block although users are gone is not theirs.
         bool IsKept(Observer observer) =>
