@@ -25,6 +25,9 @@ internal sealed class JsonLayout
     /// <summary>The object keeps the properties that it does not declare.</summary>
     public bool HasExtensionData { get; private set; }
 
+    /// <summary>For the root: it has <see cref="OmittedValues"/> at some level.</summary>
+    public bool OmitsValues { get; private set; }
+
     public bool IgnoresCase { get; private set; }
 
     /// <summary>The property that selects one of <see cref="Derived"/>.</summary>
@@ -42,6 +45,7 @@ internal sealed class JsonLayout
         foreach (((Type type, _), JsonLayout part) in known)
         {
             defaults.Assign(type, part);
+            layout.OmitsValues |= part.Members?.Any(static member => member.MayBeOmitted) == true;
         }
 
         return layout;

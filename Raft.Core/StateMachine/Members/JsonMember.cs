@@ -18,6 +18,8 @@ internal sealed class JsonMember(JsonPropertyInfo property, string prefix, JsonL
     /// <summary>JSON writes it but does not restore it, so it is not part of the state.</summary>
     public bool IsComputed { get; } = IsComputedBy(property);
 
+    public bool MayBeOmitted { get; } = OmittedValues.MayOmit(property);
+
     /// <summary>The hash of the value that it gets if a snapshot lacks it; <c>null</c> if that is unknown.</summary>
     public ulong? Default { get; set; }
 

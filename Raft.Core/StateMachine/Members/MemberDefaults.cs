@@ -34,11 +34,7 @@ internal sealed class MemberDefaults(JsonSerializerOptions json)
         {
             property.IsRequired = false;
             property.Get = JsonMember.IsComputedBy(property) ? null : property.Get;
-            if (property.PropertyType.Name == "ImmutableArray`1")
-            {
-                // An uninitialized array, whose hash code is 0, cannot be written.
-                property.ShouldSerialize = static (_, array) => array!.GetHashCode() != 0;
-            }
+            OmittedValues.SkipUninitializedArray(property);
         }
     }
 

@@ -9,12 +9,14 @@ internal sealed class TypedChecksums
 {
     private readonly Func<object> _state;
     private readonly JsonTypeInfo _stateType;
+    private readonly JsonTypeInfo? _completeType;
     private readonly JsonLayout _layout;
     private readonly MemberChecksum _initial = new();
 
     public TypedChecksums(Func<object> state, JsonTypeInfo stateType, JsonTypeInfo replyType)
     {
         (_state, _stateType, _layout, ReplyLayout) = (state, stateType, JsonLayout.Of(stateType), JsonLayout.Of(replyType));
+        _completeType = _layout.OmitsValues ? OmittedValues.Include(stateType) : null;
         try
         {
             _initial = Compute(State, format: 0, CancellationToken.None).Members!;
@@ -37,17 +39,14 @@ internal sealed class TypedChecksums
     /// <summary>Thread-safe.</summary>
     public StateChecksum Compute(object state, ulong format, CancellationToken cancellationToken)
     {
-        var members = new MemberHasher(_layout);
-        var checksum = new JsonChecksum(cancellationToken) { Members = members };
-        using var writer = new Utf8JsonWriter(checksum);
-        JsonSerializer.Serialize(writer, state, _stateType);
-        writer.Flush();
-        members.Append([], isLast: true);
+        MemberHasher? complete = TryHashOmittedValues(state, cancellationToken);
+        MemberHasher members = complete ?? new MemberHasher(_layout);
+        (ulong value, long size) = Hash(state, _stateType, complete is null ? members : null, cancellationToken);
         members.Root.Discount(_initial);
-        return new StateChecksum(format, checksum.Value, members.Root)
+        return new StateChecksum(format, value, members.Root)
         {
             HasNoNewMembers = members is { HasUnlistedMembers: false, Root.IsFullyUsed: true },
-            Size = writer.BytesCommitted,
+            Size = size,
             Enums = Enums,
         };
     }
@@ -71,5 +70,36 @@ internal sealed class TypedChecksums
         }
 
         return [.. members.Root.FindLostMembers(earlier)];
+    }
+
+    private static (ulong Value, long Size) Hash(object state, JsonTypeInfo type, MemberHasher? members, CancellationToken stop)
+    {
+        var checksum = new JsonChecksum(stop) { Members = members };
+        using var writer = new Utf8JsonWriter(checksum);
+        JsonSerializer.Serialize(writer, state, type);
+        writer.Flush();
+        members?.Append([], isLast: true);
+        return (checksum.Value, writer.BytesCommitted);
+    }
+
+    /// <summary>This takes a second pass, because older versions of the library compare the checksum of the application's JSON.</summary>
+    private MemberHasher? TryHashOmittedValues(object state, CancellationToken stop)
+    {
+        if (_completeType is null)
+        {
+            return null;
+        }
+
+        try
+        {
+            var members = new MemberHasher(JsonLayout.Of(_completeType));
+            Hash(state, _completeType, members, stop);
+            return members;
+        }
+        catch (Exception error) when (!ProcessErrors.Contains(error))
+        {
+            // A converter cannot write its type's default value. Any other error recurs in the caller's pass.
+            return null;
+        }
     }
 }

@@ -30,6 +30,15 @@ internal sealed partial class MemberChecksumTests
             Case("removed member", new Pair(1, 2), new Box<int>(1), "State.Limit is missing"),
             Case("removed member that was cleared", new Extended { Value = 1, Limit = 0 }, new Box<int>(1), "State.Limit is missing"),
             Case("changed initializer", new Pair(1, 0), new Extended { Value = 1 }, "State.Limit has other values"),
+            Case(
+                "initializer of an omitted zero",
+                ListOf(new Sparse<int>(1, 0)),
+                ListOf(new Extended { Value = 1 }),
+                "State.Limit has other values"
+            ),
+            Case("zero that is no longer omitted", ListOf(new Sparse<int>(1, 0), new(1, 2)), ListOf(new Pair(1, 0), new(1, 2)), ""),
+            Case("added member that is omitted", new Box<int>(1), new Sparse<string?>(1, null), ""),
+            Case("omitted value that cannot be written", new Box<int>(1), new Sparse<JsonElement>(1, default), ""),
             Case("member used early", new Box<int>(1), new Pair(1, 2), "State.Limit is new, but does not have its default value"),
             Case("order of a list", ListOf(new Box<int>(1), new(2)), ListOf(new Box<int>(2), new(1)), "State.Value has another order"),
             Case("swapped values", MapOf(("a", 1), ("b", 2)), MapOf(("a", 2), ("b", 1)), "State has other values"),
@@ -70,6 +79,29 @@ internal sealed partial class MemberChecksumTests
         );
 
     [Test]
+    public void Options_that_omit_values_change_only_the_checksum_that_older_versions_compare(
+        [Values(JsonIgnoreCondition.WhenWritingDefault, JsonIgnoreCondition.WhenWritingNull)] JsonIgnoreCondition condition,
+        [Values] bool isGenerated
+    )
+    {
+        var json = new JsonSerializerOptions(isGenerated ? PairJson.Default.Options : JsonSerializerOptions.Default)
+        {
+            DefaultIgnoreCondition = condition,
+        };
+        var state = new Link(0, new(2, null));
+
+        Assert.That(ChecksumOf(state, json: json).DescribeDifference(ChecksumOf(state)), Is.Empty);
+        Assert.That(ChecksumOf(new Link(1, null), json: json).Value, Is.EqualTo(ChecksumOf(new Box<int>(1)).Value));
+    }
+
+    [Test]
+    public void Generated_metadata_includes_a_value_that_an_attribute_omits() =>
+        Assert.That(
+            ChecksumOf(new Sparse<int>(1, 0), json: PairJson.Default.Options).Matches(ChecksumOf(new Extended { Value = 1 })),
+            Is.False
+        );
+
+    [Test]
     public void A_truncated_report_is_ignored()
     {
         var report = new ReplicaReport(ReplicaStanding.Starting, 1, ChecksumOf(new Pair(1, 2)));
@@ -95,7 +127,11 @@ internal sealed partial class MemberChecksumTests
 
     private sealed record Pair(int Value, int Limit);
 
+    private sealed record Sparse<T>(int Value, [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] T Limit);
+
     [JsonSerializable(typeof(Pair))]
+    [JsonSerializable(typeof(Link))]
+    [JsonSerializable(typeof(Sparse<int>))]
     private sealed partial class PairJson : JsonSerializerContext;
 
     private sealed record Link(int Value, Link? Next);
