@@ -82,7 +82,8 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
         Level = LogLevel.Critical,
         Message = "The state machine threw on the command at index {Index} of term {Term} ({Reason}). The node stops, and does so at each start until the state machine"
             + " handles that command. If the data was written with sessions, enable them again. If the command is from a newer version,"
-            + " start that version. Otherwise it has a bug. Fix it in the same way on all nodes, and restart them")]
+            + " start that version. If only updated nodes fail, roll them back."
+            + " Otherwise it has a bug. Fix it in the same way on all nodes, and restart them")]
     private partial void LogCommandFailed(ulong index, ulong term, string reason);
 
     [LoggerMessage(

@@ -1,4 +1,5 @@
 using Raft.Core.Node;
+using Raft.Core.Node.Versions;
 
 namespace Raft.Core.Sessions;
 
@@ -80,7 +81,7 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
                 }
             }
         }
-        catch (Exception error) when (error is not ProposalDroppedException)
+        catch (Exception error) when (MayDependOnNode(error))
         {
             Leave(route);
             if (rejections.Length > 0 && error is HttpRequestException or OutcomeUnknownException)
@@ -97,6 +98,10 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints, TimePr
             open.ForEach(static abandoned => _ = ObserveAsync(abandoned));
         }
     }
+
+    /// <summary>After a faulty update, one node may be unable to read a command that the others accept.</summary>
+    private static bool MayDependOnNode(Exception error) =>
+        error is not ProposalDroppedException || error.Message.Contains(VersionGate.Unreadable, StringComparison.Ordinal);
 
     private static async Task ObserveAsync(Task abandoned) => await abandoned.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 

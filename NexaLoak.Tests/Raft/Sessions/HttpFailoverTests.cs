@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Text;
 using System.Threading.Channels;
 using NexaLoak.Tests.Node;
 using NUnit.Framework;
@@ -52,6 +53,25 @@ internal sealed class HttpFailoverTests
         (Task call, _, Request second) = await nodes.DuplicateAsync(client);
         second.Answer([], HttpStatusCode.Conflict);
         await Assert.ThatAsync(() => call, Throws.TypeOf<OutcomeUnknownException>());
+    }
+
+    [TestCase("The command is malformed, or too new for state machine version 1.", ExpectedResult = "b")]
+    [TestCase("The command needs state machine version 2, but version 1 is active.", ExpectedResult = "a")]
+    public async Task<string> It_leaves_a_node_that_cannot_read_its_command(string refusal)
+    {
+        using var nodes = new Nodes();
+        await using RaftClient client = nodes.Connect("a", "b");
+        Task refused = client.ProposeAsync(NodeCluster.Command("x")).AsTask();
+        Request open = await nodes.NextAsync();
+        open.Answer(nodes.Apply(open.Body));
+        (await nodes.NextAsync()).Answer(Encoding.UTF8.GetBytes(refusal), HttpStatusCode.Conflict);
+        await Assert.ThatAsync(() => refused, Throws.TypeOf<ProposalDroppedException>());
+
+        Task call = client.ProposeAsync(NodeCluster.Command("x")).AsTask();
+        Request next = await nodes.NextAsync();
+        next.Answer(nodes.Apply(next.Body));
+        await call;
+        return next.Host;
     }
 
     [Test]

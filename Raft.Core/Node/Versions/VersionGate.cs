@@ -8,6 +8,9 @@ namespace Raft.Core.Node.Versions;
 /// <summary>Keeps commands out of the log until their version is active, and a node out of a cluster that it is too old for.</summary>
 internal sealed class VersionGate
 {
+    /// <summary>Outside clients recognize the refusal by this text, which is the same in all versions.</summary>
+    public const string Unreadable = "The command is malformed, or too new";
+
     private volatile int _active = 1;
 
     public VersionGate(object stateMachine)
@@ -62,7 +65,7 @@ internal sealed class VersionGate
             ),
             _ => new(
                 ProposalStatus.UnsupportedVersion,
-                $"The command is malformed, or too new for state machine version {Supported}. {FindReadError(command)}".TrimEnd()
+                $"{Unreadable} for state machine version {Supported}. {FindReadError(command)}".TrimEnd()
             ),
         };
 
