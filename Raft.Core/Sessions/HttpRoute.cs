@@ -13,12 +13,15 @@ internal sealed class HttpRoute(HttpClient http, Uri endpoint, PooledConnections
 {
     private const string MediaType = "application/octet-stream";
 
+    private ClusterAffinity? Affinity { get; init; }
+
     /// <summary>A single URL may stand for all nodes. HTTP/2 keeps to one connection, so only HTTP/1.1 can leave a silent node.</summary>
     public static HttpRoute[] For(HttpClient http, Uri[] endpoints, TimeProvider time)
     {
         if (endpoints.Distinct().ToArray() is not [var only])
         {
-            return [.. endpoints.Select(url => new HttpRoute(http, url))];
+            var affinity = new ClusterAffinity(endpoints.Distinct().Count());
+            return [.. endpoints.Select(url => new HttpRoute(http, url) { Affinity = affinity })];
         }
 
         var connections = new PooledConnections(http, only, time);
@@ -41,8 +44,10 @@ internal sealed class HttpRoute(HttpClient http, Uri endpoint, PooledConnections
             Version = isFallback ? HttpVersion.Version11 : http.DefaultRequestVersion,
             VersionPolicy = isFallback ? HttpVersionPolicy.RequestVersionOrLower : http.DefaultVersionPolicy,
         };
+        Affinity?.Prepare(request);
         using HttpResponseMessage response = await http.SendAsync(request, cancellationToken).ConfigureAwait(false);
         pool?.OnResponse(response);
+        Affinity?.OnResponse(endpoint, response);
         if (!response.IsSuccessStatusCode)
         {
             throw ErrorOf(response.StatusCode, await response.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false));

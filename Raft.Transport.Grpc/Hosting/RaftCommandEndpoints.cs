@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Microsoft.Extensions.Primitives;
 using Raft.Core.Node;
 using Raft.Core.Sessions;
 
@@ -13,6 +14,8 @@ namespace Raft.Transport.Grpc.Hosting;
 /// <summary>The server side of a <see cref="RaftClient"/> outside the cluster.</summary>
 public static class RaftCommandEndpoints
 {
+    private const string ClusterHeader = "Raft-Cluster";
+
     /// <summary>
     /// Maps a POST endpoint that proposes its body as a session command and returns the reply. Its callers can send any command and use
     /// any session, so require authorization unless the network is trusted.
@@ -25,10 +28,16 @@ public static class RaftCommandEndpoints
         _ = services.GetService<RaftClient>()
             ?? throw new InvalidOperationException("MapRaftCommands needs sessions: call UseSessions on what AddRaft returns.");
         IRaft raft = services.GetRequiredService<IRaft>();
-        int maxBytes = services.GetRequiredService<IOptions<RaftHostOptions>>().Value.Consensus.MaxEntryBytes;
+        RaftHostOptions options = services.GetRequiredService<IOptions<RaftHostOptions>>().Value;
+        string cluster = Uri.EscapeDataString(options.ClusterId ?? "");
         RequestDelegate handler = async context =>
         {
-            IResult result = await ProposeAsync(raft, context.Request, maxBytes, context.RequestAborted).ConfigureAwait(false);
+            context.Response.Headers[ClusterHeader] = cluster;
+            IResult result =
+                context.Request.Headers.TryGetValue(ClusterHeader, out StringValues expected) && expected != cluster
+                    ? Results.Text($"This node belongs to another cluster: {cluster}.", statusCode: StatusCodes.Status412PreconditionFailed)
+                    : await ProposeAsync(raft, context.Request, options.Consensus.MaxEntryBytes, context.RequestAborted)
+                        .ConfigureAwait(false);
             await result.ExecuteAsync(context).ConfigureAwait(false);
         };
         return endpoints.MapPost(pattern, handler);
