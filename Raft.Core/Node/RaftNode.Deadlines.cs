@@ -9,6 +9,7 @@ public sealed partial class RaftNode
     private readonly ApplyBacklog _backlog;
     private (ulong Applied, long Tick) _lastProgress;
     private long? _overloadedAt;
+    private bool _waitsForComparison;
 
     /// <summary>Under a steady overload the backlog hovers at its limit, so the status remembers it for an election timeout.</summary>
     private bool IsOverloaded => _core.Role == Role.Leader && _ticksSeen - _overloadedAt <= _options.Raft.ElectionTicks;
@@ -38,9 +39,9 @@ public sealed partial class RaftNode
         bool isWaitedFor = _proposals.Count > 0 || _reads.HasConfirmed;
         bool waitsForStep = _apply.IsBusy && !IsStateMachineStalled && _apply.Applied < _ready.ApplicableIndex;
 
-        // Further entries do not help the calls of a replica that has caught up and waits to be compared.
-        bool waitsForComparison = AwaitsComparison && _apply.Applied >= Tail;
-        if (!isWaitedFor || (!waitsForComparison && (_apply.Applied != _lastProgress.Applied || waitsForStep)))
+        // Further entries do not help the calls of a replica that has caught up and waits to be compared, nor does a new leader.
+        _waitsForComparison = AwaitsComparison && (_waitsForComparison || _apply.Applied >= Tail);
+        if (!isWaitedFor || (!_waitsForComparison && (_apply.Applied != _lastProgress.Applied || waitsForStep)))
         {
             _lastProgress = (_apply.Applied, _ticksSeen);
         }

@@ -44,8 +44,8 @@ internal sealed class NodeSimulationTests
 
     [Test]
     [Long]
-    public void A_call_that_waits_for_a_comparison_times_out() =>
-        Assert.That(new NodeRun(32_001_012, NodeMutant.None).Run(Duration).Failure, Is.Null);
+    public void A_call_that_waits_for_a_comparison_times_out([Values(32_001_012, 911_370)] int seed) =>
+        Assert.That(new NodeRun((ulong)seed, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
     private static IEnumerable<int> ReplayedSeeds => Enumerable.Range(0, SeedCount.Of(4));
 
