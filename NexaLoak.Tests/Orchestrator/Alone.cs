@@ -1,5 +1,3 @@
-using System.Net;
-using System.Net.Sockets;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
@@ -9,11 +7,6 @@ namespace NexaLoak.Tests.Orchestrator;
 /// <summary>Plans of clusters of one node, which need nobody else to work.</summary>
 internal static class Alone
 {
-    private const int FirstPort = 10_000, Ports = 32_768 - FirstPort;
-
-    // One after the other: a port that was given looks free until its node has started.
-    private static int _given = Random.Shared.Next(Ports);
-
     public static FleetPlan Of(FleetPlan plan) => plan with { Nodes = [plan.Nodes[0]], RaftPort = FreePort(), FleetPort = FreePort(), ApiPort = FreePort() };
 
     public static Task<CloudflareEmulator> StartCloudAsync() => CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
@@ -37,21 +30,5 @@ internal static class Alone
         }
     }
 
-    /// <summary>A port that no connection gets by chance before the node takes it: the system gives those from 32768 on.</summary>
-    public static int FreePort()
-    {
-        while (true)
-        {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                socket.Bind(new IPEndPoint(IPAddress.Loopback, FirstPort + (Interlocked.Increment(ref _given) % Ports)));
-                return ((IPEndPoint)socket.LocalEndPoint!).Port;
-            }
-            catch (SocketException)
-            {
-                // Somebody has it.
-            }
-        }
-    }
+    public static int FreePort() => TestPorts.Next();
 }
