@@ -14,6 +14,7 @@ internal sealed class ProcessFailureTests
     private static string[] Recorded => ProcessFailuresAttribute.Of(TestExecutionContext.CurrentContext.CurrentTest);
 
     [TestCase("exit 3", "exit code 3")]
+    [TestCase("echo starting; echo the port is in use.; exit 255", "exit code 255. Its last line: the port is in use")]
     [TestCase("kill -KILL $$", "exit code 137 (SIGKILL)")]
     [TestCase("kill -USR1 $$", "exit code 138 (signal 10)")]
     public async Task A_child_that_dies_is_reported_to_the_demo_and_the_test(string script, string status)

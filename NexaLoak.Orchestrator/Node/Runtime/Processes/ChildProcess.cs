@@ -76,7 +76,8 @@ internal sealed class ChildProcess : IAsyncDisposable
         await _process.WaitForExitAsync();
         if (_process.ExitCode != 0 && !_isKilled)
         {
-            Failed?.Invoke($"{Name} (pid {Pid}) ended with {ExitStatus.Describe(_process.ExitCode)}.");
+            string output = LastLines is [.., var last] ? $" Its last line: {last}" : "";
+            Failed?.Invoke($"{Name} (pid {Pid}) ended with {ExitStatus.Describe(_process.ExitCode)}.{output}");
         }
 
         return _process.ExitCode;
