@@ -7,7 +7,7 @@ namespace Raft.Core.Sessions;
 /// <summary>
 /// Names the cluster that replied first in each request, so that a failover to a mistyped URL does not write to another one. Thread-safe.
 /// </summary>
-/// <param name="urlCount">If all URLs lead elsewhere, the operator has replaced the cluster, and the client follows.</param>
+/// <param name="urlCount">If most URLs lead elsewhere, the operator has replaced the cluster, and the client follows.</param>
 internal sealed class ClusterAffinity(int urlCount)
 {
     private const string Header = "Raft-Cluster";
@@ -44,7 +44,7 @@ internal sealed class ClusterAffinity(int urlCount)
 
     private bool IsReplaced(Uri url, string cluster)
     {
-        if (cluster != _cluster && _foreign.Add(url) && _foreign.Count == urlCount)
+        if (cluster != _cluster && _foreign.Add(url) && 2 * _foreign.Count > urlCount)
         {
             _cluster = cluster;
             _foreign.Clear();

@@ -11,16 +11,15 @@ namespace NexaLoak.Tests.Hosting;
 internal sealed class ClusterAffinityTests
 {
     [Test]
-    public async Task A_client_writes_to_another_cluster_only_if_all_its_URLs_lead_there()
+    public async Task A_client_writes_to_another_cluster_only_if_most_of_its_URLs_lead_there([Values] bool hasDeadUrl)
     {
         await using var first = new Applications(1, static raft => raft.UseSessions<JournalMachine>());
         await using var second = new Applications(1, static raft => raft.UseSessions<JournalMachine>());
         (WebApplication shop, WebApplication staging) = (await StartAsync(first, "shop"), await StartAsync(second, "staging"));
         var names = new Names { Targets = [shop, shop] };
         using var http = new HttpClient(names);
-        await using var client = new RaftClient(
-            new SessionSender(http, [new("http://a/"), new("http://b/")], options: null, new NoSilence())
-        );
+        Uri[] urls = [.. (hasDeadUrl ? "abc" : "ab").Select(static host => new Uri($"http://{host}/"))];
+        await using var client = new RaftClient(new SessionSender(http, urls, options: null, new NoSilence()));
         await client.ProposeAsync(NodeCluster.Command("x"));
 
         names.Targets = [staging, shop];
@@ -30,6 +29,15 @@ internal sealed class ClusterAffinityTests
         Assert.That((CommandsOf(shop), CommandsOf(staging)), Is.EqualTo((3, 0)));
 
         names.Targets = [staging, staging];
+        if (hasDeadUrl)
+        {
+            // The client cannot know that the old cluster has not received this command there.
+            await Assert.ThatAsync(
+                async () => await client.ProposeAsync(NodeCluster.Command("z")),
+                Throws.TypeOf<SessionExpiredException>()
+            );
+        }
+
         await client.ProposeAsync(NodeCluster.Command("z"));
         Assert.That((CommandsOf(shop), CommandsOf(staging)), Is.EqualTo((3, 1)));
     }
@@ -51,14 +59,15 @@ internal sealed class ClusterAffinityTests
             base.CreateTimer(callback, state, dueTime.TotalSeconds >= 1 ? dueTime + Eventually.Limit : dueTime, period);
     }
 
-    /// <summary>Resolves the hosts "a" and "b".</summary>
+    /// <summary>Resolves the hosts "a" and "b". Others are down.</summary>
     private sealed class Names() : DelegatingHandler(new SocketsHttpHandler { UseProxy = false })
     {
         public required WebApplication[] Targets { get; set; }
 
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
         {
-            request.RequestUri = new Uri(Targets[request.RequestUri!.Host == "a" ? 0 : 1].Urls.Single());
+            WebApplication target = Targets.ElementAtOrDefault(request.RequestUri!.Host[0] - 'a') ?? throw new HttpRequestException();
+            request.RequestUri = new Uri(target.Urls.Single());
             return base.SendAsync(request, cancellationToken);
         }
     }
