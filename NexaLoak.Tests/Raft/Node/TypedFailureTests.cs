@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -106,6 +108,17 @@ internal sealed class TypedFailureTests
     }
 
     [Test]
+    public async Task An_omitted_value_that_cannot_be_checked_is_logged_once()
+    {
+        using var log = new LogSink();
+        var probe = new StateProbe(new Unwritable(), version: 1, new ManualScheduler(), log.CreateLogger("node"));
+
+        Assert.That(await probe.ComputeAsync(index: 1, inBackground: false, CancellationToken.None), Is.Not.Null);
+        Assert.That(await probe.ComputeAsync(index: 2, inBackground: false, CancellationToken.None), Is.Not.Null);
+        Assert.That(log.Warnings.Single(), Does.Contain("covers no omitted value"));
+    }
+
+    [Test]
     public void A_node_retains_its_log_for_a_state_that_cannot_be_restored()
     {
         using var cluster = new DurableCluster(1);
@@ -174,6 +187,13 @@ internal sealed class TypedFailureTests
             state.Add(command);
             return (state, 60 / command);
         }
+    }
+
+    private sealed record Sparse([property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Value = default);
+
+    private sealed class Unwritable() : JsonStateMachine<Sparse, int, int>(new())
+    {
+        protected override (Sparse, int) Apply(Sparse state, int command) => (state, 0);
     }
 
     private sealed class Unrestorable() : JsonStateMachine<IReadOnlySet<int>, int, int>(ImmutableHashSet<int>.Empty)

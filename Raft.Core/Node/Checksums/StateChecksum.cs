@@ -15,7 +15,7 @@ internal sealed record StateChecksum(ulong Format, ulong Value, MemberChecksum? 
     /// <summary>A typed state with no member that might be new, so an earlier version must have the same <see cref="Value"/>.</summary>
     public bool HasNoNewMembers { get; init; }
 
-    /// <summary>The length of a typed state's JSON.</summary>
+    /// <summary>The bytes of JSON that were hashed for a typed state.</summary>
     public long Size { get; init; }
 
     /// <summary>The <see cref="ProgramIdentity"/> of what computed it.</summary>

@@ -12,6 +12,7 @@ internal sealed partial class StateProbe
     private readonly NodeScheduler _scheduler;
     private readonly ILogger _logger;
     private readonly ulong _code;
+    private bool _hasWarned;
 
     public StateProbe(IStateChecksum machine, int version, NodeScheduler scheduler, ILogger logger)
     {
@@ -52,7 +53,13 @@ internal sealed partial class StateProbe
                 await _scheduler.SwitchTo(NodeWork.Snapshot);
             }
 
-            return Typed.Compute(state, Format, stop) with
+            StateChecksum checksum = Typed.Compute(state, Format, stop);
+            if (Typed.OmittedValueError is { } cause && !Interlocked.Exchange(ref _hasWarned, true))
+            {
+                LogOmittedValuesUnchecked(cause);
+            }
+
+            return checksum with
             {
                 Program = _code,
                 Unordered = Unordered.Paths,
@@ -67,4 +74,11 @@ internal sealed partial class StateProbe
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The state machine could not compute its checksum at index {Index}")]
     private partial void LogFailed(ulong index, Exception error);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "A default value that the state's JSON omits cannot be written, so the restart check covers no omitted value. "
+            + "Make that member nullable"
+    )]
+    private partial void LogOmittedValuesUnchecked(Exception cause);
 }

@@ -36,17 +36,20 @@ internal sealed class TypedChecksums
 
     public JsonLayout ReplyLayout { get; }
 
+    /// <summary>Why a checksum has lacked the values that the JSON omits; <c>null</c> if none has.</summary>
+    public Exception? OmittedValueError { get; private set; }
+
     /// <summary>Thread-safe.</summary>
     public StateChecksum Compute(object state, ulong format, CancellationToken cancellationToken)
     {
-        MemberHasher? complete = TryHashOmittedValues(state, cancellationToken);
+        (MemberHasher? complete, long completeSize) = TryHashOmittedValues(state, cancellationToken);
         MemberHasher members = complete ?? new MemberHasher(_layout);
         (ulong value, long size) = Hash(state, _stateType, complete is null ? members : null, cancellationToken);
         members.Root.Discount(_initial);
         return new StateChecksum(format, value, members.Root)
         {
             HasNoNewMembers = members is { HasUnlistedMembers: false, Root.IsFullyUsed: true },
-            Size = size,
+            Size = size + completeSize,
             Enums = Enums,
         };
     }
@@ -83,23 +86,23 @@ internal sealed class TypedChecksums
     }
 
     /// <summary>This takes a second pass, because older versions of the library compare the checksum of the application's JSON.</summary>
-    private MemberHasher? TryHashOmittedValues(object state, CancellationToken stop)
+    private (MemberHasher? Members, long Size) TryHashOmittedValues(object state, CancellationToken stop)
     {
         if (_completeType is null)
         {
-            return null;
+            return default;
         }
 
         try
         {
             var members = new MemberHasher(JsonLayout.Of(_completeType));
-            Hash(state, _completeType, members, stop);
-            return members;
+            return (members, Hash(state, _completeType, members, stop).Size);
         }
         catch (Exception error) when (!ProcessErrors.Contains(error))
         {
             // A converter cannot write its type's default value. Any other error recurs in the caller's pass.
-            return null;
+            OmittedValueError = error;
+            return default;
         }
     }
 }

@@ -92,6 +92,7 @@ internal sealed partial class MemberChecksumTests
 
         Assert.That(ChecksumOf(state, json: json).DescribeDifference(ChecksumOf(state)), Is.Empty);
         Assert.That(ChecksumOf(new Link(1, null), json: json).Value, Is.EqualTo(ChecksumOf(new Box<int>(1)).Value));
+        Assert.That(ChecksumOf(state, json: json).Size, Is.GreaterThan(ChecksumOf(state).Size), "the budget counts both passes");
     }
 
     [Test]
