@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
 using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Bans;
@@ -49,6 +50,20 @@ internal sealed class StallReportTests
 
         Assert.That(Findings, Is.EqualTo(["TCP connections from AS1 stall on n1 and n2"]));
         Assert.That(Accused, Is.Empty);
+    }
+
+    [Test]
+    public void Stalls_replace_the_guess_at_why_users_are_on_reserves()
+    {
+        var guess = new Verdict(VerdictLevel.NeedsYou, "A blocked name", 0, "", "");
+        NodeView view = RolloutLog.LeaderView with { NowUnixMs = FleetBuilder.Time, BlockedPath = guess };
+        Assert.That(Problems(), Has.One.EqualTo(guess.Headline));
+
+        Report(1, Frozen);
+
+        Assert.That(Problems(), Has.None.EqualTo(guess.Headline).And.One.Contain("stall on n1"));
+
+        string[] Problems() => [.. FleetSummary.Of(_fleet.Fleet, view).Problems.Select(problem => problem.Headline)];
     }
 
     [Test]

@@ -45,7 +45,9 @@ internal static class Findings
             long since = servers.Max(server => (long?)server.SinceUnixMs) ?? 0;
             ImmutableArray<ServerSummary> exits = servers.RemoveAll(server => server.IsEntry);
             int serving = exits.Count(server => server.State == ServerState.Healthy);
-            Message well = Message.Of("all_well", $"All well: {serving:serving} of {exits.Length:total} servers serve");
+            Message well = view.ArePathsUntested
+                ? Message.Of("paths_untested", $"{serving:serving} of {exits.Length:total} servers serve, but no client path is tested")
+                : Message.Of("all_well", $"All well: {serving:serving} of {exits.Length:total} servers serve");
             Message headline = Message.Join("; ", Message.Join(", ", well, Entries(servers)), Drained(servers), FewVoters(view, exits));
             return new Verdict(VerdictLevel.Well, headline, since,
                 Message.Of("no_operation", $"No operation is in progress."), Wait.NothingToDo);
@@ -70,9 +72,8 @@ internal static class Findings
         .. VpnFindings.UsersWithoutLink(view),
             .. VpnFindings.BrokenPanelLinks(view),
         .. view.ClosedPaths,
-        .. view.BlockedPath is { } blocked ? [blocked] : (Verdict[])[],
+        .. StallsOrBlockedPath(fleet, view),
         .. SecretFindings.Of(fleet, view),
-        .. StallFindings.Of(fleet, view.NowUnixMs),
         .. UserLossFindings.Of(fleet, view.NowUnixMs),
         .. InterferenceFindings.Of(fleet, view.NowUnixMs),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
@@ -92,6 +93,10 @@ internal static class Findings
         : [new Verdict(VerdictLevel.NeedsYou,
             Message.Of("server_error", $"{view.Name:server} reports an error"), 0, Words.Sentence(view.Trouble),
             Message.Of("fix_server_error", $"Fix the error on {view.Name:server}."))];
+
+    // A freeze moves users to the reserves too, and the remedies for a blocked name or port would not help them.
+    private static Verdict[] StallsOrBlockedPath(FleetData fleet, NodeView view) =>
+        (StallFindings.Of(fleet, view.NowUnixMs).FirstOrDefault() ?? view.BlockedPath) is { } finding ? [finding] : [];
 
     private static Message Entries(ImmutableArray<ServerSummary> servers) =>
         servers.Where(server => server is { IsEntry: true, State: ServerState.Healthy }).ToList() is [_, ..] entries

@@ -92,6 +92,9 @@ internal sealed record NodeView
     /// <summary>The findings on closed ports of ordinary paths, which need those links too.</summary>
     public IReadOnlyList<Verdict> ClosedPaths { get; init; } = [];
 
+    /// <summary>Whether all client paths lead outside the fleet, so that none is known to work.</summary>
+    public bool ArePathsUntested { get; init; }
+
     /// <summary>Which kinds of commands the nodes said that they know.</summary>
     public KindAnnouncements Announcements { get; init; } = KindAnnouncements.None;
 

@@ -1,8 +1,10 @@
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Paths;
@@ -105,6 +107,17 @@ internal sealed class PathReviewTests
             Notes(PathFleet.Of(servers: 2, PathFleet.Config("'port': 80, 'nexaloak': { 'paths': [{}, { 'address': 'cdn.test' }] }"))),
             Has.One.StartsWith("The paths through cdn.test are untested")
         );
+
+    [TestCase("{}, { 'address': 'cdn.test' }", "All well")]
+    [TestCase("{ 'address': 'vpn.test' }", "All well")]
+    [TestCase("{ 'address': 'cdn.test' }", "2 of 2 servers serve, but no client path is tested")]
+    public void All_is_well_only_with_a_tested_path(string paths, string headline)
+    {
+        FleetData fleet = PathFleet.Of(servers: 2, PathFleet.Config($"'port': 80, 'nexaloak': {{ 'paths': [{paths}] }}"));
+        NodeView view = new PathStatus(new OfferedPaths(PathFleet.SetupOf)).AddToView(RolloutLog.LeaderView, fleet);
+
+        Assert.That(Findings.Sum([], view, ServerReview.Fresh(fleet, view)).Headline, Does.StartWith(headline));
+    }
 
     private static string[] Notes(FleetData fleet) => [.. PathReview.Notes(fleet, PathFleet.LinksOf(fleet))];
 

@@ -37,8 +37,7 @@ internal static class PathReview
                 + "To offer them, open the ports, also at the hosting company.";
         }
 
-        string[] own = [.. fleet.Vpn.Names, .. fleet.Nodes.Values.Select(node => node.Address)];
-        if (links.Where(link => link.Server!.HasFixedHost).Select(link => link.Server!.Host).Except(own).ToArray() is [_, ..] foreign)
+        if (links.Where(link => LeadsOutside(fleet, link)).Select(link => link.Server!.Host).Distinct().ToArray() is [_, ..] foreign)
         {
             yield return $"The paths through {Words.List(foreign)} are untested, because they lead outside the fleet. Try a user's link.";
         }
@@ -64,6 +63,10 @@ internal static class PathReview
 
         bool IsClosed(FleetNode node, OfferedLink link) => link.Server!.IsClosedOn(fleet.PathsOf(node.Name));
     }
+
+    /// <summary>Whether a path has another's address, such as a CDN's, so that the fleet cannot test it.</summary>
+    public static bool LeadsOutside(FleetData fleet, OfferedLink link) =>
+        link.Server is { HasFixedHost: true, Host: var host } && !fleet.Vpn.Names.Contains(host) && fleet.NodeByAddress(host) is null;
 
     /// <summary>The finding if at least half of the active users are on reserves; otherwise <c>null</c>.</summary>
     public static Verdict? BlockedPath(FleetData fleet, OfferedLink[] links)

@@ -12,12 +12,20 @@ internal sealed class PathStatus(OfferedPaths paths) : IStatusSource
         own.IsFresh ? status with { PathNotes = [.. PathReview.Notes(fleet, paths.All(fleet))] } : status;
 
     /// <inheritdoc/>
-    public NodeView AddToView(NodeView own, FleetData fleet) =>
-        own.IsFresh && fleet.Paths.Values.Any(server => !server.ReserveUsers.IsEmpty || !server.ClosedPorts.IsEmpty)
+    public NodeView AddToView(NodeView own, FleetData fleet)
+    {
+        if (!own.IsFresh || paths.All(fleet) is not [_, ..] links)
+        {
+            return own;
+        }
+
+        own = own with { ArePathsUntested = links.All(link => PathReview.LeadsOutside(fleet, link)) };
+        return fleet.Paths.Values.Any(server => !server.ReserveUsers.IsEmpty || !server.ClosedPorts.IsEmpty)
             ? own with
             {
-                BlockedPath = PathReview.BlockedPath(fleet, paths.All(fleet)),
-                ClosedPaths = [.. ClosedPaths.Findings(fleet, paths.All(fleet))],
+                BlockedPath = PathReview.BlockedPath(fleet, links),
+                ClosedPaths = [.. ClosedPaths.Findings(fleet, links)],
             }
             : own;
+    }
 }
