@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
@@ -49,6 +50,12 @@ internal static class DrawnOperations
         (RelayOperations.EnableServer, NameRelay),
         (RelayOperations.DisableServer, NameRelay),
         (LocationOperations.Update, EditServer),
+        (PathOperations.Add, (_, input) =>
+            new() { ["serverName"] = input.Type("www.example.net"), ["reserve"] = input.Choose(true, false) }
+        ),
+        (PathOperations.Add, (_, input) => new() { ["fingerprint"] = input.Type("safari") }),
+        (PathOperations.Remove, (_, input) => new() { ["inbound"] = input.Type("vision"), ["number"] = input.Choose(1, 2) }),
+        (PathOperations.AddReserves, (_, _) => []),
     ];
 
     public static IEnumerable<ApiOperation> All => Table.Select(row => row.Operation).Distinct();
