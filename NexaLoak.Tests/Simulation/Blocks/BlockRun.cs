@@ -1,4 +1,6 @@
+using System.Net;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -106,6 +108,16 @@ internal sealed class BlockRun : IDisposable
         World.RunNodes(_agents.Report);
         _apps.FindAll(app => app.Step()).ForEach(app => Count(app, -FailoverOf(app), TimeSpan.Zero));
         World.Servers.ForEach(CountUsers);
+        World.Servers.ForEach(ReportStalls);
+    }
+
+    // As ConnectionReporter, without the reports that have nothing to say.
+    private void ReportStalls(Server server)
+    {
+        if (World.Fleet.Bans.Uses.GetValueOrDefault(server.Name) is { Networks.IsEmpty: false })
+        {
+            server.Process?.Get<ConnectionReporter>().Report();
+        }
     }
 
     private TimeSpan FailoverOf(CensoredApp app) =>
@@ -172,7 +184,8 @@ internal sealed class BlockRun : IDisposable
         foreach ((int index, UserRecord user) in users.Take(AppCount).Index())
         {
             var url = new Uri(Leader.Get<UserService>().Get(user.Name).SubscriptionUrl!);
-            _apps.Add(new CensoredApp(World, url, index % _scenario.CensoredNetworks));
+            int network = index % _scenario.CensoredNetworks;
+            _apps.Add(new CensoredApp(World, url, network, IPAddress.Parse($"21.{network}.0.{index + 1}")));
             _apps[^1].Install();
         }
 

@@ -8,15 +8,16 @@ using NexaLoak.Tests.Simulation.Fleet;
 namespace NexaLoak.Tests.Simulation.Blocks;
 
 /// <summary>
-/// An Xray app on "auto" in a censored network. It takes the first member that passes a probe, which is padded only over TCP. It
+/// An Xray app on "auto" in a censored network. It takes the first member that passes a probe, which a server may pad over TCP. It
 /// updates only at the interval that the subscription asks for, directly or through the tunnel.
 /// </summary>
-internal sealed class CensoredApp(World world, Uri url, int network)
+internal sealed class CensoredApp(World world, Uri url, int network, IPAddress client)
 {
     private Member[] _members = [];
     private TimeSpan _interval;
     private TimeSpan _updatesAt;
     private long _fetchedAfter = -1;
+    private bool _isStalled;
 
     public int Network => network;
 
@@ -37,8 +38,9 @@ internal sealed class CensoredApp(World world, Uri url, int network)
     public bool Step()
     {
         (string, int)? before = Path;
+        bool wasConnected = before is not null || _isStalled;
         Connect();
-        bool hasFailedOver = before is not null && Path is not null && Path != before;
+        bool hasFailedOver = wasConnected && Path is not null && Path != before;
         if (_updatesAt <= world.Now)
         {
             _updatesAt += (Math.Floor((world.Now - _updatesAt) / _interval) + 1) * _interval;
@@ -79,6 +81,14 @@ internal sealed class CensoredApp(World world, Uri url, int network)
         Member? used = Array.Find(_members, member => AddressesOf(member).Any(address => PassesProbe(member, address)));
         Success = used is null ? 0 : SuccessOf(used);
         Path = Success > 0 ? (AddressesOf(used!).First(address => Loads(used!, address)), used!.Port) : null;
+        _isStalled = used is not null && Path is null;
+        if (used is not null)
+        {
+            foreach (string address in AddressesOf(used).Where(address => Connects(used, address) && IsFrozen(used, address)))
+            {
+                WatcherOf(used, address)?.StallPage(client);
+            }
+        }
     }
 
     private double SuccessOf(Member member) => AddressesOf(member).Select(one => Loads(member, one) ? 1.0 : 0).DefaultIfEmpty().Average();
@@ -86,10 +96,19 @@ internal sealed class CensoredApp(World world, Uri url, int network)
     private IEnumerable<string> AddressesOf(Member member) =>
         IPAddress.TryParse(member.Host, out _) ? [member.Host] : world.RecordsOf(member.Host).Select(record => record.Address);
 
-    private bool PassesProbe(Member member, string address) => member.IsUdp ? Connects(member, address) : Loads(member, address);
+    private bool PassesProbe(Member member, string address) =>
+        Connects(member, address) && WatcherOf(member, address)?.Probe(client, IsFrozen(member, address)) is not false;
 
-    private bool Loads(Member member, string address) =>
-        Connects(member, address) && !BlocksOf(address).Any(block => member.IsUdp ? block.FreezesUdp : block.Cause == BlockCause.Freeze);
+    private bool Loads(Member member, string address) => Connects(member, address) && !IsFrozen(member, address);
+
+    private bool IsFrozen(Member member, string address) =>
+        BlocksOf(address).Any(block => member.IsUdp ? block.FreezesUdp : block.Cause == BlockCause.Freeze);
+
+    // A server sees only the TCP connections that end at its own engine.
+    private FreezeModel? WatcherOf(Member member, string address) =>
+        !member.IsUdp && world.Routes(address, member.Port).First().Exit is var exit && exit == world.At(address)
+            ? exit.Process!.Get<FreezeModel>()
+            : null;
 
     // A domestic server does not escape a blocked name, and reaches no exit during a shutdown.
     private IEnumerable<Block> BlocksOf(string address) =>

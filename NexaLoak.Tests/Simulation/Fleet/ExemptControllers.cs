@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Compatibility.Marzban;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
-using NexaLoak.Orchestrator.Features.Bans.Freezes;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
@@ -63,7 +62,6 @@ internal static class ExemptControllers
             .. Because(
                 "It runs a listener or a proxy.",
                 typeof(SubscriptionGate),
-                typeof(FreezeController),
                 typeof(SiteSupervisor),
                 typeof(AdminSiteController),
                 typeof(EdgeSupervisor),

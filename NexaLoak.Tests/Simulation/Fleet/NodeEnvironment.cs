@@ -8,6 +8,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Bans.Freezes;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
 using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
@@ -134,6 +135,8 @@ internal static class NodeEnvironment
             .Use(all => ActivatorUtilities.CreateInstance<ServerDescriber>(all, ProfileOf(server, all)))
             .Use(all => ActivatorUtilities.CreateInstance<ServerWays>(all, new StoppedClock()))
             .Use<IVpnReporter>(_ => server.Engine)
+            .AddSingleton<FreezeModel>()
+            .Use<IFreezeHost>(all => all.GetRequiredService<FreezeModel>())
             .Use<IInstallFiles>(_ => server.Installer)
             .Use<IEngineSupply>(_ => new InstalledEngine())
             // There is no engine that could test a template.

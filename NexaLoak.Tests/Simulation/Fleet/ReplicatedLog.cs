@@ -219,6 +219,8 @@ internal sealed class ReplicatedLog(World world)
         command
             is { ReportReach.Sights.Count: 0 }
                 or { ReportLoad: not null }
+                or { ReportConnections: not null }
+                or { RelayReport.Connections: not null }
                 or { ReportFetches: not null }
                 or { RelayReport.Load: not null }
                 or { PauseOrders: not null }

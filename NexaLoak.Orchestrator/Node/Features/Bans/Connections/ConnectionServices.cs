@@ -14,6 +14,7 @@ internal static class ConnectionServices
             .AddSingleton<INetworks>(all => all.GetRequiredService<NetworkTable>())
             .AddController(all => ActivatorUtilities.CreateInstance<ConnectionReporter>(all, port, settings))
             .AddSingleton<FreezeTracker>()
+            .AddSingleton<IFreezeHost, FreezeHost>()
             .AddController<FreezeController>()
             .AddController<LoadReporter>();
 }

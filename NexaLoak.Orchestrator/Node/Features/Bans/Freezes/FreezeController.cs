@@ -1,11 +1,8 @@
 using System.ComponentModel;
-using System.Net.Sockets;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 
@@ -17,6 +14,7 @@ namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
 /// </summary>
 internal sealed class FreezeController(
     FreezeTracker tracker,
+    IFreezeHost host,
     ConnectionReporter reporter,
     VpnSite site,
     VpnSettings settings,
@@ -29,7 +27,7 @@ internal sealed class FreezeController(
 
     private (ulong Version, PortRange[] Ranges) _ports = (0, []);
     private string[] _reportedNetworks = [];
-    private TcpListener? _listener;
+    private IDisposable? _relay;
 
     // A node that has crashed may have left it so.
     private bool _mayBeRelayed = true;
@@ -40,7 +38,7 @@ internal sealed class FreezeController(
     /// <inheritdoc/>
     public override void Dispose()
     {
-        _listener?.Dispose();
+        _relay?.Dispose();
         base.Dispose();
     }
 
@@ -55,11 +53,9 @@ internal sealed class FreezeController(
 
         FleetData fleet = state.View.Fleet;
         bool isNeeded = tracker.Update(ReadFrozen(fleet), Stalls.PaddingIn(fleet));
-        if (isNeeded && _listener is null)
+        if (isNeeded)
         {
-            _listener = new TcpListener(ProbeRoute.Relay);
-            _listener.Start();
-            _ = WatchAsync(AcceptAsync(_listener, cancellationToken), cancellationToken);
+            _relay ??= host.StartRelay(task => _ = WatchAsync(task, cancellationToken), cancellationToken);
         }
 
         // Otherwise an app would have to stall on each server in turn.
@@ -76,8 +72,8 @@ internal sealed class FreezeController(
     /// <inheritdoc/>
     protected override Task EndRunAsync()
     {
-        _listener?.Dispose();
-        _listener = null;
+        _relay?.Dispose();
+        _relay = null;
         return RouteAsync(isRelayed: false);
     }
 
@@ -85,21 +81,9 @@ internal sealed class FreezeController(
     private async Task RouteAsync(bool isRelayed)
     {
         _mayBeRelayed |= isRelayed;
-        if (_mayBeRelayed && File.Exists(site.UsersSocket))
+        if (_mayBeRelayed)
         {
-            string outbound = isRelayed ? ProbeRoute.RelayTag : "";
-            _mayBeRelayed = !await EngineBalancers.TryOverrideAsync(site.UsersSocket, ProbeRoute.Tag, outbound) || isRelayed;
-        }
-    }
-
-    private async Task AcceptAsync(TcpListener listener, CancellationToken cancellationToken)
-    {
-        var relay = new ProbeRelay(new UnixDomainSocketEndPoint($"\0{ProbeRoute.SocketName(site)}"), tracker.BeginProbe, logger);
-        while (true)
-        {
-            Socket connection = await listener.AcceptSocketAsync(cancellationToken);
-            connection.NoDelay = true;
-            _ = WatchAsync(relay.ServeAsync(connection, cancellationToken), cancellationToken);
+            _mayBeRelayed = !await host.TryRouteAsync(isRelayed) || isRelayed;
         }
     }
 
@@ -107,7 +91,7 @@ internal sealed class FreezeController(
     {
         try
         {
-            return TcpTable.ReadFrozen(port => IsPublic(fleet, port));
+            return host.ReadFrozen(port => IsPublic(fleet, port));
         }
         catch (Exception error) when (error is Win32Exception or InvalidDataException)
         {

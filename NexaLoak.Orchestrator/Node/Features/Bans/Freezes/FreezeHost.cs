@@ -1,0 +1,46 @@
+using System.Net.Sockets;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
+
+/// <summary>This server's kernel and Xray.</summary>
+internal sealed class FreezeHost(FreezeTracker tracker, VpnSite site, ILogger<ProbeRelay> logger) : IFreezeHost
+{
+    /// <inheritdoc/>
+    public List<TcpConnection> ReadFrozen(Func<int, bool> isPublicPort) => TcpTable.ReadFrozen(isPublicPort);
+
+    /// <inheritdoc/>
+    public IDisposable StartRelay(Action<Task> watch, CancellationToken cancellationToken)
+    {
+        var listener = new TcpListener(ProbeRoute.Relay);
+        try
+        {
+            listener.Start();
+            watch(AcceptAsync(listener, watch, cancellationToken));
+            return listener;
+        }
+        catch
+        {
+            listener.Dispose();
+            throw;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> TryRouteAsync(bool isRelayed) =>
+        File.Exists(site.UsersSocket)
+        && await EngineBalancers.TryOverrideAsync(site.UsersSocket, ProbeRoute.Tag, isRelayed ? ProbeRoute.RelayTag : "");
+
+    private async Task AcceptAsync(TcpListener listener, Action<Task> watch, CancellationToken cancellationToken)
+    {
+        var relay = new ProbeRelay(new UnixDomainSocketEndPoint($"\0{ProbeRoute.SocketName(site)}"), tracker.BeginProbe, logger);
+        while (true)
+        {
+            Socket connection = await listener.AcceptSocketAsync(cancellationToken);
+            connection.NoDelay = true;
+            watch(relay.ServeAsync(connection, cancellationToken));
+        }
+    }
+}
