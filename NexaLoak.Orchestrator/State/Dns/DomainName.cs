@@ -20,7 +20,7 @@ internal static partial class DomainName
         domain = domain.EndsWith('.') ? domain[..^1] : domain;
         try
         {
-            domain = domain.Length is > 0 and <= Longest ? Idn.GetAscii(domain).ToLowerInvariant() : "";
+            domain = domain.Length is > 0 and <= Longest ? Idn.GetAscii(domain.ToLowerInvariant()) : "";
         }
         catch (ArgumentException)
         {
