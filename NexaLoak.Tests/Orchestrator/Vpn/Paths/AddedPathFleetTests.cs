@@ -25,6 +25,9 @@ internal sealed class AddedPathFleetTests
         await fleet.RunAsync("servers entry enable n2");
         string[] before = await fleet.LinksAsync();
 
+        await fleet.RunAsync("vpn paths add --sni former.test");
+        await fleet.RunAsync("vpn paths add --fingerprint safari");
+        await fleet.RunAsync("vpn paths add --fragment 100-200,10-20");
         await fleet.RunAsync($"vpn paths add --sni {Allowed}");
         await fleet.RunAsync("vpn rollout --wait");
 
@@ -38,12 +41,13 @@ internal sealed class AddedPathFleetTests
         );
         await Eventually.ReadsAsync(
             () => fleet.RunAsync("vpn paths"),
-            text => text.Split('\n')[1].EndsWith("reserve; works on n1", StringComparison.Ordinal),
+            text => text.Split('\n')[4].EndsWith("reserve; works on n1", StringComparison.Ordinal),
             "the new path is checked"
         );
         var entry = new IPEndPoint(fleet.Servers.AddressOf(2), fleet.Servers.VpnPort);
         using var filter = new LoopbackServer(Alone.FreePort(), (client, stop) => FilterAsync(client, entry, stop));
-        string profile = await fleet.BrowseAsync(Censor(fleet.Import(links[^1])), $"{fleet.User.Url}/xray");
+        string link = links.Last(one => one.Contains(Allowed, StringComparison.Ordinal));
+        string profile = await fleet.BrowseAsync(Censor(fleet.Import(link)), $"{fleet.User.Url}/xray");
         await fleet.BrowseAsync(Censor(JsonNode.Parse(profile)![0]!));
 
         // The entry server's address leads through the filter, and all others to a closed port.

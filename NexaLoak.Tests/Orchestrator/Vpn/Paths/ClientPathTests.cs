@@ -114,6 +114,21 @@ internal sealed class ClientPathTests
     }
 
     [Test]
+    public void Every_further_path_is_a_member_on_two_servers_and_the_entry_server([Values(4, 15)] int count)
+    {
+        string[] names = [.. Enumerable.Range(1, count).Select(number => $"allowed{number}.test")];
+        string config = names.Aggregate(PathFleet.Preset, (text, name) =>
+            PathEditor.Add(PathFleet.SetupOf(PathFleet.Of(1, text)), new(ServerName: name)).ToJsonString()
+        );
+
+        IReadOnlyList<ClientServer> members = Auto(ClientCore.Xray, config, servers: 4, entry: 4);
+
+        Assert.That(members.Where(one => one.IsEntryServer).Select(one => one.ServerName), Is.SupersetOf(names));
+        Assert.That(names.Select(name => members.Count(one => one.ServerName == name)), Has.All.AtLeast(2));
+        Assert.That(members.Where(one => one.IsDatagram).DistinctBy(one => one.Host).Count(), Is.AtLeast(2), "no reserve is displaced");
+    }
+
+    [Test]
     public void An_entry_by_name_keeps_the_SNI_of_its_path() =>
         Assert.That(
             NameEntries.For([Links(Preset("vision", Allowed))], [PathFleet.Domain]).ElementAt(1).ServerName,

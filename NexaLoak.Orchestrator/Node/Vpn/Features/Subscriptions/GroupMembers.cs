@@ -7,10 +7,11 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// </summary>
 internal sealed class GroupMembers
 {
-    /// <summary>The most paths in a group, apart from IPv6. sing-box and Clash probe ten members at a time.</summary>
+    /// <summary>The most paths in a group, apart from IPv6 and further paths. sing-box and Clash probe ten at a time.</summary>
     public const int Max = 10;
 
     private const int MaxByName = 2;
+    private const int MaxFurther = 48;
 
     private readonly Candidate[] _candidates;
     private readonly int _room;
@@ -51,6 +52,7 @@ internal sealed class GroupMembers
             .OrderBy(server => FurtherPath(server) is not null)
             .ThenBy(server => server.ServerName == server.Host && server.SalamanderPassword.Length == 0)
             .Take(Math.Min(1, group._room - group._chosen.Count));
+        group.AddFurtherPaths();
         ClientServer[] chosen = [.. group._candidates.Where(group._chosen.Contains).Select(one => one.Server)];
         ClientServer[] first = [.. chosen.Where(server => !server.IsReserve)];
 
@@ -101,14 +103,6 @@ internal sealed class GroupMembers
         Cover(one => !one.Server.IsIpv6);
         Cover(one => one.Server.HasFingerprint && one.Server.Fingerprint != _chosen[0].Server.Fingerprint);
 
-        // The operator has added further paths for blocks that the fleet does not know. An allowlist may admit only an entry server.
-        var further = _candidates.Where(one => one.Server.Source.Number > 1).GroupBy(one => FurtherPath(one.Server)).ToList();
-        further.ForEach(path => Cover(path.First().Equals));
-        foreach (Candidate entry in further.SelectMany(path => path).Where(one => one.Server.IsEntryServer))
-        {
-            Cover(entry.Equals);
-        }
-
         foreach (string rule in first)
         {
             foreach (string other in _chosen.Find(one => !one.Rules.Contains(rule))?.Rules ?? [])
@@ -116,9 +110,20 @@ internal sealed class GroupMembers
                 Cover(one => !one.Rules.Contains(rule) && !one.Rules.Contains(other));
             }
         }
+    }
 
-        // If there is room, such a path also survives the loss of its server.
-        further.ForEach(path => Cover(path.Skip(1).Contains));
+    // The operator has added them for blocks that the fleet does not know, so they compete with no other member for room.
+    private void AddFurtherPaths()
+    {
+        var paths = _candidates.Where(one => one.Server.Source.Number > 1).GroupBy(one => FurtherPath(one.Server)).ToList();
+        Candidate[] wanted =
+        [
+            .. paths.Select(path => path.First()),
+            // An allowlist may admit only an entry server.
+            .. paths.SelectMany(path => path).Where(one => one.Server.IsEntryServer),
+            .. paths.Where(path => !path.Skip(1).Any(_chosen.Contains)).SelectMany(path => path.Skip(1).Take(1)),
+        ];
+        _chosen.AddRange([.. wanted.Except(_chosen).Take(MaxFurther)]);
     }
 
     private void Cover(Func<Candidate, bool> survives)
