@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Health;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
@@ -33,11 +34,17 @@ internal static class StallFindings
             Message.Of("connections_stall", $"TCP connections from {places:networks} stall on {names:servers}"),
             Math.Min(nowUnixMs, stalled[0].Use.StalledSinceUnixMs),
             Message.Of("no_server_escapes", $"No server abroad is known to escape this, so DNS stays unchanged."),
-            Message.Of(
-                "advice_stalls",
-                $"Have those users choose 'auto' or a Hysteria2 entry in their apps. If pages still do not load, add an entry server "
-                    + $"inside their country with {Advised.JoinEntryServer():join}."
-            )
+            fleet.Nodes.Values.Any(node => fleet.Server(node) is { Role: ServerRole.Entry, Works: true })
+                ? Message.Of(
+                    "advice_stalls_with_entry",
+                    $"Have those users update their subscriptions and choose 'auto', which tries the entry servers first. "
+                        + $"Check that one of these is inside their country."
+                )
+                : Message.Of(
+                    "advice_stalls",
+                    $"Have those users choose 'auto' or a Hysteria2 entry in their apps. If pages still do not load, add an entry server "
+                        + $"inside their country with {Advised.JoinEntryServer():join}."
+                )
         );
     }
 }
