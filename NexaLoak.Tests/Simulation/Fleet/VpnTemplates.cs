@@ -25,7 +25,8 @@ internal static class VpnTemplates
     /// <summary>Changes one thing that links or URLs depend on.</summary>
     public static string Edit(string template, OperatorInput input)
     {
-        JsonNode root = JsonNode.Parse(template.Contains("realitySettings", StringComparison.Ordinal) ? template : First)!;
+        JsonNode root = JsonNode.Parse(template)!;
+        root = root["inbounds"]![0]!["streamSettings"]!["realitySettings"] is null ? JsonNode.Parse(First)! : root;
         JsonArray inbounds = root["inbounds"]!.AsArray();
         JsonNode reality = inbounds[0]!["streamSettings"]!["realitySettings"]!;
         JsonNode[] clients = [.. inbounds.Select(inbound => inbound!["settings"]!["clients"]![0]!)];
