@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -76,6 +78,8 @@ internal static class FleetOptions
         void Path(JsonObject path)
         {
             Endpoint(path, [.. EndpointKeys, "path", "alpn", "fingerprint", "fragment", "title", "reserve"]);
+            Text(path["serverName"], IsName, "a host name in ASCII or Punycode. An SNI cannot be an address");
+            Text(path["address"], text => IsName(text) || IsAddress(text), "an IP address, or a host name in ASCII or Punycode");
             Text(path["path"], IsLine, $"one line of 1 to {MaxTextLength} characters");
             Text(path["title"], IsLine, $"one line of 1 to {MaxTextLength} characters");
             Value(path["alpn"], IsAlpn, "a list with \"h3\", \"h2\" or \"http/1.1\"");
@@ -126,7 +130,15 @@ internal static class FleetOptions
     private static bool IsAlpn(JsonNode node) =>
         node is JsonArray { Count: > 0 } list && list.All(item => item?.ToString() is "h3" or "h2" or "http/1.1");
 
-    private static bool IsPort(JsonNode node) => node is JsonValue value && value.TryGetValue(out ushort port) && port > 0;
+    private static bool IsPort(JsonNode node) =>
+        node is JsonValue value && value.TryGetValue(out int port) && port is > 0 and <= IPEndPoint.MaxPort;
+
+    // No top-level domain is a number, so such a host is an address, possibly a mistyped one.
+    private static bool IsName(string host) => Ascii.IsValid(host) && !IsAddress(host) && !host.Split('.')[^1].All(char.IsAsciiDigit);
+
+    // The parser also takes "11.1.3" for 11.1.0.3.
+    private static bool IsAddress(string host) =>
+        IPAddress.TryParse(host, out IPAddress? address) && (host.Contains(':', StringComparison.Ordinal) || $"{address}" == host);
 
     private static bool IsHost(string text) =>
         Uri.CheckHostName(
