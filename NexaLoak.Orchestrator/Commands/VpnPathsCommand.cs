@@ -89,25 +89,13 @@ internal static class VpnPathsCommand
 
     private static Command BuildRemove()
     {
-        var inbound = new Argument<string>("INBOUND") { Description = "The inbound's name." };
-        var number = new Argument<int>("NUMBER") { Description = "The path's number in the list." };
-        var remove = new Command("remove", "Remove a path. The later paths of its inbound move up.")
-        {
-            inbound,
-            number,
-            LocalNode.Config,
-            LocalNode.Json,
-        };
+        var id = new Argument<string>("ID") { Description = "The path's ID, from 'nexaloak vpn paths'." };
+        var remove = new Command("remove", "Remove a path.") { id, LocalNode.Config, LocalNode.Json };
         remove.SetAction(
             (arguments, cancellation) =>
-                VpnCommand.ChangeAsync(
-                    arguments,
-                    PathOperations.Remove,
-                    new(arguments.GetRequiredValue(inbound), arguments.GetValue(number)),
-                    cancellation
-                )
+                VpnCommand.ChangeAsync(arguments, PathOperations.Remove, new(arguments.GetRequiredValue(id)), cancellation)
         );
-        return remove.WithImpactOptions().WithExamples("nexaloak vpn paths remove vision 2 --dry-run");
+        return remove.WithImpactOptions().WithExamples("nexaloak vpn paths remove 3f9a61c2 --dry-run");
     }
 
     private static Task<int> ListAsync(ParseResult arguments, CancellationToken cancellationToken) =>
@@ -115,6 +103,11 @@ internal static class VpnPathsCommand
         {
             InboundsResponse list = await node.CallAsync(VpnOperations.GetInbounds, new EmptyRequest(), cancellationToken);
             IEnumerable<string> lines = list.Inbounds.SelectMany(inbound => inbound.Paths ?? [], Describe);
+            if (list.IsChanging)
+            {
+                lines = lines.Append("This list lacks a change that is being rolled out. Wait for it with 'nexaloak vpn rollout --wait'.");
+            }
+
             return arguments.GetValue(LocalNode.Json)
                 ? JsonSerializer.Serialize(list, VpnOperations.GetInbounds.ResponseType!)
                 : string.Join(
@@ -124,7 +117,7 @@ internal static class VpnPathsCommand
         });
 
     private static string Describe(InboundStatus inbound, ClientPathStatus path) =>
-        $"{inbound.Name} {path.Number}: "
+        $"{path.Id}  {inbound.Name}, path {path.Number}: "
         + path switch
         {
             { Link.Works: false } => $"no link, because {path.Link.Detail}",

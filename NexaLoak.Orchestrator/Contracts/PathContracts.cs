@@ -15,16 +15,14 @@ internal sealed record PathRequest(
     [property: Description("Whether apps use the path only when the ordinary ones fail. Absent: true.")] bool? Reserve = null
 ) : ForceRequest;
 
-internal sealed record PathRemovalRequest(
-    [property: Description("The inbound's name.")] string Inbound,
-    [property: Description("The path's number in getVpnInbounds.")] int Number
-) : ForceRequest;
+internal sealed record PathRemovalRequest([property: Description("The path's ID in getVpnInbounds.")] string Id) : ForceRequest;
 
 internal sealed record ReservesRequest(
     [property: Description("Their TCP and UDP port. Absent: 2087, or 2083 if that is vpn.port.")] int? Port = null
 ) : ForceRequest;
 
 internal sealed record ClientPathStatus(
+    [property: Description("Stays the same while the path keeps its inbound and its settings.")] string Id,
     [property: Description("The position in the inbound's list, from 1.")] int Number,
     [property: Description("Whether users get a link to it.")] VpnFeature Link,
     [property: Description("Servers whose check passes through it. If both lists are empty, it is untested.")]

@@ -61,7 +61,10 @@ internal sealed record VpnStatusResponse(
     [property: Description("Why this node does not use the latest template. Null if it does.")] string? TemplateError
 );
 
-internal sealed record InboundsResponse(IReadOnlyList<InboundStatus> Inbounds);
+internal sealed record InboundsResponse(
+    IReadOnlyList<InboundStatus> Inbounds,
+    [property: Description("Whether another config is being rolled out, or is queued.")] bool IsChanging = false
+);
 
 internal sealed record InboundStatus(
     [property: Description("The tag, or the protocol and the port.")] string Name,

@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
@@ -54,7 +55,7 @@ internal static class DrawnOperations
             new() { ["serverName"] = input.Type("www.example.net"), ["reserve"] = input.Choose(true, false) }
         ),
         (PathOperations.Add, (_, input) => new() { ["fingerprint"] = input.Type("safari") }),
-        (PathOperations.Remove, (_, input) => new() { ["inbound"] = input.Type("vision"), ["number"] = input.Choose(1, 2) }),
+        (PathOperations.Remove, RemovePath),
         (PathOperations.AddReserves, (_, _) => []),
     ];
 
@@ -77,6 +78,12 @@ internal static class DrawnOperations
 
     private static JsonObject EditTemplate(FleetData fleet, OperatorInput input) =>
         new() { ["content"] = VpnTemplates.Edit(fleet.LatestDocument.Text, input) };
+
+    // The operator reads the list of the stable config, while a later one may be rolled out.
+    private static JsonObject? RemovePath(FleetData fleet, OperatorInput input) =>
+        JsonNode.Parse(fleet.Vpn.Text is [_, ..] text ? text : "{}")!["inbounds"] is JsonArray and [JsonObject first, ..]
+            ? new() { ["id"] = input.Type([.. ClientPath.Of(first).Select(path => path.ToId())]) }
+            : null;
 
     private static JsonObject EditGroups(FleetData fleet, OperatorInput input) =>
         new()

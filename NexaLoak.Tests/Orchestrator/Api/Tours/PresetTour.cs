@@ -63,10 +63,15 @@ internal sealed class PresetTour : ITour
 
         yield return new(PathOperations.AddReserves, Error: Conflict) { Contains = "nexaloak vpn engine install" };
         yield return new(PathOperations.Add, """{ "serverName": "allowed.test" }""", Invalid) { Contains = "with REALITY" };
-        yield return new(PathOperations.Add, """{ "fingerprint": "safari" }""") { Contains = "safari" };
-        yield return new(VpnOperations.GetInbounds) { Contains = "\"number\":2" };
-        yield return new(PathOperations.Remove, """{ "inbound": "users", "number": 3 }""", "404 not_found");
-        yield return new(PathOperations.Remove, """{ "inbound": "users", "number": 2 }""") { Contains = "\"furtherLinks\":[]" };
+        yield return new(PathOperations.Add, """{ "fingerprint": "safari", "address": "cdn.test", "port": 8443 }""")
+        {
+            Contains = "safari",
+        };
+        var inbounds = new TourStep(VpnOperations.GetInbounds) { Contains = "cdn.test port 8443" };
+        yield return inbounds;
+        string added = $$"""{ "id": "{{JsonNode.Parse(inbounds.Reply!.Body)!["inbounds"]![0]!["paths"]![1]!["id"]}}" }""";
+        yield return new(PathOperations.Remove, added) { Contains = "\"furtherLinks\":[]" };
+        yield return new(PathOperations.Remove, added, "404 not_found");
 
         yield return new(VpnOperations.UploadFile) { Upload = "abc"u8.ToArray(), Contains = "ba7816bf" };
         yield return new(LinkTest.Operation, """{ "links": ["http://127.0.0.1:9/sub", "text"] }""")

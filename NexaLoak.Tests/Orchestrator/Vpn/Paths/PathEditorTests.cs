@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Paths;
@@ -26,13 +27,15 @@ internal sealed class PathEditorTests
         Assert.That(OfferedPaths.Of(added).Where(link => link.Number == 2).Select(link => link.Inbound), Is.EqualTo(expected.Split(' ')));
         Assert.That(Links(added), Is.SupersetOf(Links(Preset)).And.Unique);
         Assert.That(PathEditor.Add(added, request).ToJsonString(), Is.EqualTo(added.Template));
-        AccessSetup removed = expected.Split(' ').Aggregate(added, (setup, tag) => With(PathEditor.Remove(setup, new(tag, 2))));
+        AccessSetup removed = expected.Split(' ').Aggregate(added, (setup, tag) => With(PathEditor.Remove(setup, IdOf(added, tag, 2))));
         Assert.That(Links(removed), Is.EqualTo(Links(Preset)));
     }
 
     [TestCase(null, null, null, "differs in nothing")]
     [TestCase("other", "a.test", null, "No inbound for users has the name 'other'")]
     [TestCase(null, "https://a.test", null, "serverName: this value is invalid")]
+    [TestCase(null, "192.0.2.80", null, "An SNI cannot be an address")]
+    [TestCase(null, "2001:db8::1", null, "An SNI cannot be an address")]
     [TestCase(null, "${unknown}", null, "A placeholder")]
     [TestCase("hysteria2", null, "safari", "The inbound hysteria2 cannot have this path")]
     public void A_mistake_is_named(string? inbound, string? name, string? fingerprint, string expected) =>
@@ -41,10 +44,69 @@ internal sealed class PathEditorTests
             Throws.TypeOf<OperatorException>().With.Message.Contains(expected)
         );
 
+    [TestCase("192.0.2.300", 443, "address:")]
+    [TestCase("192.0.2", 443, "address:")]
+    [TestCase("cdn.test", 0, "port:")]
+    [TestCase("cdn.test", 65_536, "port:")]
+    public void A_mistyped_proxy_is_named(string address, int port, string expected) =>
+        Assert.That(
+            () => PathEditor.Add(Preset, new(Address: address, Port: port)),
+            Throws.TypeOf<OperatorException>().With.Message.StartsWith(expected)
+        );
+
+    [TestCase("Proxy.test. ", "proxy.test")]
+    [TestCase("192.0.2.7", "192.0.2.7")]
+    [TestCase("2001:db8::7", "2001:db8::7")]
+    public void Every_field_reaches_the_link_as_people_type_it(string address, string host)
+    {
+        var request = new PathRequest("vision", "Пример.рф", "Safari ", "100-200, 10", address, 8443, "Spare", Reserve: false);
+
+        var link = OfferedPaths.Of(With(PathEditor.Add(Preset, request))).Single(one => one.Number == 2).Server!;
+
+        Assert.That(
+            (link.ServerName, link.Fingerprint, link.Fragment?.Delay, link.Host, link.Port, link.Source.Title, link.IsReserve),
+            Is.EqualTo(("xn--e1afmkfd.xn--p1ai", "safari", "10", host, 8443, "Spare", false))
+        );
+    }
+
+    [Test]
+    public void An_outdated_list_never_removes_another_path()
+    {
+        AccessSetup listed = WithNames("a.test", "b.test", "c.test");
+
+        AccessSetup first = With(PathEditor.Remove(listed, IdOf(listed, "vision", 2)));
+        AccessSetup second = With(PathEditor.Remove(first, IdOf(listed, "vision", 3)));
+
+        Assert.That(Links(second), Is.EqualTo(Links(WithNames("c.test"))));
+        Assert.That(() => PathEditor.Remove(second, IdOf(listed, "vision", 2)), Throws.Exception.With.Message.StartsWith("No path has"));
+    }
+
+    [Test]
+    public void The_preview_of_a_removal_names_only_that_path()
+    {
+        AccessSetup before = WithNames("a.test", "b.test") with
+        {
+            Users = FleetUsers.None.Set(
+                new FleetUser
+                {
+                    Name = "u",
+                    Number = 1,
+                    Id = $"{Guid.Empty}",
+                }
+            ),
+        };
+        AccessSetup after = before with { Template = WithNames("b.test").Template };
+
+        Assert.That(
+            ImpactCalculator.Compare(before, after, nowUnixMs: 2 * TimeSpan.MillisecondsPerDay)!.Reasons.Single(),
+            Does.Match(@"^The links of one path of vision \(.*SNI a\.test.*\) stop working: it is removed")
+        );
+    }
+
     [Test]
     public void An_inbound_keeps_its_last_path() =>
         Assert.That(
-            () => PathEditor.Remove(Preset, new("vision", 1)),
+            () => PathEditor.Remove(Preset, IdOf(Preset, "vision", 1)),
             Throws.TypeOf<OperatorException>().With.Message.Contains("only path")
         );
 
@@ -74,6 +136,12 @@ internal sealed class PathEditorTests
             () => AddedReserves.AddTo(JsonNode.Parse(PathFleet.Config(fields))!.AsObject(), 2087, 443),
             Throws.TypeOf<OperatorException>().With.Message.Contains(expected)
         );
+
+    private static PathRemovalRequest IdOf(AccessSetup setup, string inbound, int number) =>
+        new(OfferedPaths.Of(setup).Single(link => (link.Inbound, link.Number) == (inbound, number)).Path.ToId());
+
+    private static AccessSetup WithNames(params string[] names) =>
+        names.Aggregate(Preset, (setup, name) => With(PathEditor.Add(setup, new(ServerName: name))));
 
     private static AccessSetup With(JsonObject config) => Preset with { Template = config.ToJsonString() };
 

@@ -201,8 +201,7 @@ export type Operations = {
   "POST /vpn/paths": { scope: "admin"; request: { inbound?: string | null; serverName?: string | null; fingerprint?: string | null;
     fragment?: string | null; address?: string | null; port?: number | null; title?: string | null; reserve?: boolean | null;
     force?: boolean | null }; response: VpnTemplateUpdate };
-  "POST /vpn/paths/remove": { scope: "admin"; request: { inbound: string; number: number; force?: boolean | null };
-    response: VpnTemplateUpdate };
+  "POST /vpn/paths/remove": { scope: "admin"; request: { id: string; force?: boolean | null }; response: VpnTemplateUpdate };
   "GET /vpn/presets/{name}": { scope: "admin"; request: { name: "reality" | "tls"; target?: string; olderClients?: "allow" | "refuse";
     force?: boolean }; response: Preset };
   "POST /vpn/presets/{name}": { scope: "admin"; request: { name: "reality" | "tls"; target?: string | null;
@@ -251,7 +250,7 @@ export type BulkUsers = { action: string; matched: number; changed: number; name
 export type Caller = { name: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin">; mayRunPrograms: boolean };
 export type Certificate = { names: ReadonlyArray<string>; expiresAt: string };
 export type ChatAccount = { id: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin"> };
-export type ClientPathStatus = { number: number; link: VpnFeature; workingServers: ReadonlyArray<string>;
+export type ClientPathStatus = { id: string; number: number; link: VpnFeature; workingServers: ReadonlyArray<string>;
     failingServers: ReadonlyArray<string> };
 export type CloudAddress = { address: string; cloud: string; server: string | null; monthlyCents: number; currency: string | null;
     state: "in_use" | "orphaned" | "kept" | "deleting" };
@@ -313,7 +312,7 @@ export type ImportedUser = { name: string; result: "added" | "updated" | "unchan
 export type InboundStatus = { name: string; protocol: string; port: string; transport: string | null; security: string | null;
     apps: ReadonlyArray<string>; workingServers: ReadonlyArray<string>; failingServers: ReadonlyArray<string>;
     paths: ReadonlyArray<ClientPathStatus> | null };
-export type Inbounds = { inbounds: ReadonlyArray<InboundStatus> };
+export type Inbounds = { inbounds: ReadonlyArray<InboundStatus>; isChanging: boolean };
 export type Incident = { number: number; occurredAt: string; kind: string; server: string; address: string; note: string | null };
 export type IncidentPage = { items: ReadonlyArray<Incident>; total: number; nextCursor: string | null };
 export type JoinToken = { token: string | null; name: string | null; address: string | null; expiresAt: string; command: string | null };

@@ -19,7 +19,7 @@ const describe = ({ name, protocol, transport, security, port, apps, workingServ
   note(t("Apps: {apps}", { apps: apps.join(", ") || t("none") })),
   paths && paths.length > 1
     ? rows(paths.map(path =>
-      [[paragraph(english(path.link.detail ?? "")), health(path)], button(t("Remove"), () => removePath(name, path.number))]))
+      [[paragraph(english(path.link.detail ?? "")), health(path)], button(t("Remove"), () => removePath(path))]))
     : health(paths?.find(path => path.link.works) ?? { workingServers, failingServers }),
 ];
 

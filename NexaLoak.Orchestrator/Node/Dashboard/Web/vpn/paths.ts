@@ -1,8 +1,10 @@
+import type { ClientPathStatus } from "../api/schema.js";
+import { english } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { dropdown, field, numberField } from "../ui/fields.js";
 import { forceFor } from "../ui/impact.js";
 import { ask } from "../ui/task.js";
-import { details, hint } from "../ui/widgets.js";
+import { details, hint, paragraph } from "../ui/widgets.js";
 import { previewTemplate, started } from "./config.js";
 
 export const addPath = () => ask({
@@ -15,6 +17,8 @@ export const addPath = () => ask({
     dropdown(t("TLS fingerprint"), "fingerprint", { "": t("Unchanged"), firefox: "Firefox", safari: "Safari", edge: "Edge", ios: "iOS" }),
     details(t("More options"),
       field(t("Fragmentation (bytes, milliseconds)"), "fragment", { placeholder: "100-200,10-20" }),
+      field(t("Address of a proxy or CDN"), "address"),
+      numberField(t("Port"), "port"),
       field(t("Inbound"), "inbound")),
   ],
   confirm: t("Roll out"),
@@ -22,6 +26,8 @@ export const addPath = () => ask({
     serverName: values.optional("serverName"),
     fingerprint: values.optional("fingerprint"),
     fragment: values.optional("fragment"),
+    address: values.optional("address"),
+    port: values.integer("port"),
     inbound: values.optional("inbound"),
   }),
   preview: update => previewTemplate(update),
@@ -39,12 +45,13 @@ export const addReserves = () => ask({
   done: started,
 });
 
-export const removePath = (inbound: string, number: number) => ask({
+export const removePath = ({ id, link }: ClientPathStatus) => ask({
   route: "POST /vpn/paths/remove",
   scope: "admin",
   title: t("Remove a path"),
+  content: paragraph(english(link.detail ?? id)),
   confirm: t("Roll out"),
-  request: (_, previewed) => ({ inbound, number, ...forceFor(previewed?.impact) }),
+  request: (_, previewed) => ({ id, ...forceFor(previewed?.impact) }),
   preview: update => previewTemplate(update),
   done: started,
 });

@@ -120,12 +120,13 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
         (ClientServer? entry, VpnFeature link) = LinkOf(inbound, path);
         if (entry is null)
         {
-            return new ClientPathStatus(path.Number, link, [], []);
+            return new ClientPathStatus(path.ToId(), path.Number, link, [], []);
         }
 
         ILookup<ServiceState, string> servers = InboundHealth.Of(fleet, entry.CheckName);
         string[] closed = [.. servers.SelectMany(names => names).Where(name => entry.IsClosedOn(fleet.PathsOf(name)))];
         return new ClientPathStatus(
+            path.ToId(),
             path.Number,
             link,
             [.. servers[ServiceState.Up].Except(closed)],

@@ -85,7 +85,11 @@ internal static class VpnOperations
         "GET /vpn/inbounds",
         Scopes.Admin,
         "Show the stable config's inbounds, with their apps and health.",
-        (_, context) => new InboundsResponse(context.Get<VpnTemplateService>().ListInbounds())
+        (_, context) =>
+            new InboundsResponse(
+                context.Get<VpnTemplateService>().ListInbounds(),
+                !context.Fleet.LatestDocument.HasContentOf(context.Fleet.Vpn)
+            )
     );
 
     /// <summary>Sets a template if the caller may use the files and sockets that it names.</summary>

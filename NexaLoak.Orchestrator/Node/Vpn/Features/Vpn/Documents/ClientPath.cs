@@ -1,4 +1,6 @@
 using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -15,6 +17,8 @@ internal sealed record ClientPath
 
     /// <summary>The default port of a proxy.</summary>
     public const int HttpsPort = 443;
+
+    private const int IdLength = 8;
 
     /// <summary>The only path of an inbound that lists none.</summary>
     public static ClientPath Default { get; } = new();
@@ -102,6 +106,9 @@ internal sealed record ClientPath
                 ServerName = ServerName ?? proxy.ServerName,
                 Host = Host ?? proxy.Host,
             };
+
+    /// <summary>Identifies the path by its inbound and its settings. Its position changes when another path is removed.</summary>
+    public string ToId() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{this with { Number = 0 }}")))[..IdLength];
 
     /// <summary>The operator's title for an entry at a location; <c>null</c> for none.</summary>
     public string? TitleAt(string location) => Title?.Replace("{location}", location, StringComparison.Ordinal);

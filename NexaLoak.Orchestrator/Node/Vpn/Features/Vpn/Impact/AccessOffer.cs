@@ -74,11 +74,20 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnly
             return null;
         }
 
-        OfferedLink[]? inbound = Paths.FirstOrDefault(links => links[0].Inbound == held.Inbound && links[0].Number == held.Number);
+        // Only the first path stands for its inbound. What follows a further one in the list is another path.
+        string id = held.Path.ToId();
+        OfferedLink[]? inbound = Paths.FirstOrDefault(links => links[0].Inbound == held.Inbound && links[0].Path.ToId() == id)
+            ?? Paths.FirstOrDefault(links => links[0].Inbound == held.Inbound && held.Number == 1);
         return inbound is null ? "it is removed or replaced"
             : Matching(inbound, user) is { } successor ? successor.WhyRejected(held.Server!, names)
             : $"it accepts {OnlyGroups(inbound)}";
     }
+
+    /// <summary>Names a link's inbound, and its path if there are several.</summary>
+    public string NameOf(OfferedLink link) =>
+        Paths.Count(links => links[0].Inbound == link.Inbound) > 1
+            ? $"one path of {link.Inbound} ({InboundReport.Summary(link.Server!)})"
+            : $"the inbound {link.Inbound}";
 
     private static string OnlyGroups(IEnumerable<OfferedLink> links) =>
         $"only users in {string.Join(" or ", links.Select(link => link.Group).Distinct())}";

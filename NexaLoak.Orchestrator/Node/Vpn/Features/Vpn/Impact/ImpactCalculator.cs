@@ -128,7 +128,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
         string? WhyBroken(OfferedLink link) =>
             !hasGrace && old.CredentialFor(link.Server!.Protocol) != next.CredentialFor(link.Server.Protocol) ? "The credentials change."
             : held.SubscriptionPorts.Count == 0 && !link.Server!.HasFixedHost && WhyNameIsLost() is { } retired ? retired
-            : offered.WhyRejected(link, next, after.Names) is { } why ? $"The links of the inbound {link.Inbound} stop working: {why}."
+            : offered.WhyRejected(link, next, after.Names) is { } why ? $"The links of {held.NameOf(link)} stop working: {why}."
             : null;
 
         string? WhyUrlIsLost() =>
@@ -195,6 +195,8 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             yield return "Apps that have not updated since the last change of the config, the key or the groups may have no link left.";
         }
 
+        // These names have reasons of their own. Other inbounds accept a path's SNI too, but have never given it out.
+        string[] explained = [.. before.Names.Except(after.Names), .. links.Select(link => link.Path.ServerName).OfType<string>()];
         foreach (OfferedLink link in kept)
         {
             IEnumerable<OfferedLink> accepting = offered.For(next).Where(one => one.WhyRejected(link.Server!, after.Names) is null);
@@ -204,9 +206,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             }
 
             foreach (
-                string why in link.Alternatives(before.Names.Except(after.Names))
-                    .Select(older => offered.WhyRejected(older, next, after.Names))
-                    .OfType<string>()
+                string why in link.Alternatives(explained).Select(older => offered.WhyRejected(older, next, after.Names)).OfType<string>()
             )
             {
                 yield return $"Links from an earlier config of the inbound {link.Inbound} may stop working: {why}.";

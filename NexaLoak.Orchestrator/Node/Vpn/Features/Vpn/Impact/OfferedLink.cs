@@ -17,8 +17,11 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 /// <param name="Refusal">Why there is none.</param>
 internal sealed record OfferedLink(string Inbound, string Group, ClientServer? Server, string? Refusal)
 {
+    /// <summary>The path, as the config has it.</summary>
+    public ClientPath Path { get; private init; } = ClientPath.Default;
+
     /// <summary>The path's position in the inbound's list, from 1.</summary>
-    public int Number { get; private init; }
+    public int Number => Path.Number;
 
     /// <summary>Whether its public listener is bound to one IPv4 address. The engines take 0.0.0.0 to include IPv6.</summary>
     public bool IsIpv4Only { get; private init; }
@@ -36,11 +39,11 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
             .Select(path => InboundParser.SeatsOf(inbound).Select(seat => Of(inbound, seat, path, parser)).ToArray())
             .Where(links => links.Length > 0);
 
-    /// <summary>The link with each other port, SNI and short ID that the inbound accepts, except for retired names.</summary>
-    public IEnumerable<OfferedLink> Alternatives(IEnumerable<string> retired) =>
+    /// <summary>The link with each other port, SNI and short ID that the inbound accepts, except for some names.</summary>
+    public IEnumerable<OfferedLink> Alternatives(IEnumerable<string> names) =>
         Ports
             .SelectMany(range => (ClientServer[])[Server! with { Port = range.First }, Server with { Port = range.Last }])
-            .Concat(ServerNames.Except(retired).Select(name => Server! with { ServerName = name }))
+            .Concat(ServerNames.Except(names).Select(name => Server! with { ServerName = name }))
             .Concat(ShortIds.Select(id => Server! with { ShortId = id }))
             .Select(server => this with { Server = server });
 
@@ -88,7 +91,7 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
         JsonObject? reality = server?.Security == "reality" ? RealityKey.SettingsOf(inbound) ?? RealityKey.SettingsOf(listener) : null;
         return new OfferedLink(InboundReport.NameOf(inbound), UserSeat.GroupOf(seat)!, server, refusal)
         {
-            Number = path.Number,
+            Path = path,
             IsIpv4Only =
                 server is not { IsProxied: true }
                 && IPAddress.TryParse(listener.Text("listen"), out IPAddress? bound)

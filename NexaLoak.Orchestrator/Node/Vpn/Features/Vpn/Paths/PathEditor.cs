@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 
@@ -49,19 +50,18 @@ internal static class PathEditor
     public static JsonObject Remove(AccessSetup setup, PathRemovalRequest request)
     {
         JsonObject root = Parse(setup);
-        JsonObject inbound = Find(root, setup, request.Inbound)[request.Inbound];
-        int count = ClientPath.ItemsOf(inbound).Length;
-        if (request.Number < 1 || request.Number > count)
-        {
-            throw OperatorException.NotFound($"The inbound has no path {request.Number}. See 'nexaloak vpn paths'.");
-        }
-
-        if (count == 1)
+        OfferedLink link = LinksOf(setup)
+            .FirstOrDefault(one => one.Path.ToId().Equals(request.Id.Trim(), StringComparison.OrdinalIgnoreCase))
+            ?? throw OperatorException.NotFound(
+                $"No path has the ID '{FleetRules.ToText(request.Id)}', or it is already being removed. See 'nexaloak vpn paths'."
+            );
+        JsonObject inbound = Find(root, setup, link.Inbound)[link.Inbound];
+        if (ClientPath.ItemsOf(inbound).Length == 1)
         {
             throw new OperatorException("This is the inbound's only path. Add another first, or remove the inbound from the VPN config.");
         }
 
-        inbound.Part(FleetOptions.Key).Items(ClientPath.Key).RemoveAt(request.Number - 1);
+        inbound.Part(FleetOptions.Key).Items(ClientPath.Key).RemoveAt(link.Number - 1);
         return root;
     }
 
@@ -72,15 +72,18 @@ internal static class PathEditor
     private static JsonObject ToJson(PathRequest request)
     {
         JsonObject path = new JsonObject()
-            .With("address", request.Address ?? "")
+            .With("address", HostOf(request.Address))
             .With("port", request.Port)
-            .With("serverName", request.ServerName?.ToLowerInvariant() ?? "")
-            .With("fingerprint", request.Fingerprint ?? "")
-            .With("fragment", request.Fragment ?? "");
+            .With("serverName", HostOf(request.ServerName))
+            .With("fingerprint", request.Fingerprint?.Trim().ToLowerInvariant() ?? "")
+            .With("fragment", request.Fragment?.Replace(" ", "", StringComparison.Ordinal) ?? "");
         return path.Count > 0
             ? path.With("title", request.Title ?? "").With("reserve", request.Reserve ?? true)
             : throw OperatorException.Invalid("The path differs in nothing. Give an SNI, a fingerprint, a fragment, an address or a port.");
     }
+
+    // Anything else stays as typed, for the check of the config.
+    private static string HostOf(string? typed) => DomainName.TryParse(typed ?? "", out string name) ? name : typed?.Trim() ?? "";
 
     // With ordinary TLS, apps check that the certificate has the SNI.
     private static bool CanHaveName(ClientServer entry, IReadOnlyList<string> names) =>

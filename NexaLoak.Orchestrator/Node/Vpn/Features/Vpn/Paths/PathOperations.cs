@@ -30,7 +30,7 @@ internal static class PathOperations
         "removeVpnPath",
         "POST /vpn/paths/remove",
         Scopes.Admin,
-        "Remove a client path from the VPN config. The later paths of its inbound move up.",
+        "Remove a client path from the VPN config.",
         (request, context) => EditAsync(request, context, setup => PathEditor.Remove(setup, request))
     );
 
