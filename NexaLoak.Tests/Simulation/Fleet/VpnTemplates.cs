@@ -25,7 +25,7 @@ internal static class VpnTemplates
     /// <summary>Changes one thing that links or URLs depend on.</summary>
     public static string Edit(string template, OperatorInput input)
     {
-        JsonNode root = JsonNode.Parse(template)!;
+        JsonNode root = JsonNode.Parse(template.Length > 0 ? template : First)!;
         root = root["inbounds"]![0]!["streamSettings"]!["realitySettings"] is null ? JsonNode.Parse(First)! : root;
         JsonArray inbounds = root["inbounds"]!.AsArray();
         JsonNode reality = inbounds[0]!["streamSettings"]!["realitySettings"]!;
