@@ -20,6 +20,7 @@ public sealed class ChatNodeTests
         await files.WaitForLeaderAsync();
         string document = Path.Combine(files.Root, "alerts.json");
         File.WriteAllText(document, chats.Document);
+        Assert.That((await ProgramRun.RunAsync("alerts", "--config", files.Config)).Require(), Does.Contain("Alerts are off until"));
         ProgramResult set = await ProgramRun.RunAsync("alerts", "set", document, "--config", files.Config);
         set.Require();
         Assert.That(set.Output[0], Does.StartWith("telegram and discord are now notified"));

@@ -2,16 +2,20 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Alerts;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
 /// <summary>The v1 routes for alerts.</summary>
 internal static class AlertsV1
 {
+    private const string NotSetUp = "Alerts are off until you run 'nexaloak alerts set FILE'. 'nexaloak status' shows the problems.";
+
     public static V1Route[] Routes =>
         [
             new V1Route<PageRequest, Page<AlertResponse>>(AlertOperations.List, "GET /alerts/", (page, context) =>
                 Describe(page.Items, AlertOperations.ActiveMutes(context))
+                + (context.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Alerts) ? "" : $"\n{NotSetUp}")
             )
             {
                 Json = (page, context) => ToJson(page.Items, AlertOperations.ActiveMutes(context)),
