@@ -34,7 +34,7 @@ internal static class StallFindings
             Message.Of("connections_stall", $"TCP connections from {places:networks} stall on {names:servers}"),
             Math.Min(nowUnixMs, stalled[0].Use.StalledSinceUnixMs),
             Message.Of("no_server_escapes", $"No server abroad is known to escape this, so DNS stays unchanged."),
-            fleet.Nodes.Values.Any(node => fleet.Server(node) is { Role: ServerRole.Entry, Works: true })
+            fleet.Nodes.Values.Any(node => fleet.Server(node) is { Role: ServerRole.Entry, AcceptsUsers: true })
                 ? Message.Of(
                     "advice_stalls_with_entry",
                     $"Have those users update their subscriptions and choose 'auto', which tries the entry servers first. "
