@@ -6,7 +6,9 @@ using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
@@ -19,6 +21,7 @@ using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NexaLoak.Tests.Orchestrator.Membership;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
+using NexaLoak.Tests.Orchestrator.Vpn.Paths;
 using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 
@@ -204,6 +207,32 @@ internal sealed class EntryServerTests
             Assert.That(known.Nodes["n4"].IsEntry, Is.True);
             Assert.That(Watchers.TargetsOf(known, exit).Any(node => node.IsEntry), Is.EqualTo(Watchers.Of(Fleet, "n4").Contains(exit)));
         }
+    }
+
+    [Test]
+    public void Users_get_a_UDP_link_that_cannot_lead_to_it()
+    {
+        ClientServer[] links = [.. PathFleet.LinksOf(PathFleet.Of(1)).Select(link => link.Server!)];
+
+        ClientServer[] added = [.. Enumerable.Range(1, 3).Select(user => EntryLinks.Of(Fleet, links, (ulong)user).Single())];
+
+        Assert.That(added.Select(link => Fleet.NodeByAddress(link.Host)?.Name), Is.EquivalentTo(["n1", "n2", "n3"]));
+        Assert.That(added.Select(link => (link.PortName, link.ServerName)), Has.All.EqualTo(("2087/udp", PathFleet.Domain)));
+        Assert.That(EntryLinks.Of(PathFleet.Of(3), links, user: 1), Is.Empty);
+    }
+
+    [Test]
+    public void The_advice_for_a_freeze_is_to_use_it()
+    {
+        var frozen = new NetworkUse
+        {
+            Network = "AS1",
+            FrozenClients = 1,
+            StalledSinceUnixMs = 1,
+        };
+        Send(new Command { ReportConnections = new ReportConnections { Networks = { frozen } } });
+
+        Assert.That(StallFindings.Of(Fleet, FleetBuilder.Time).Single().You, Does.Contain("tries the entry servers first"));
     }
 
     [Test]

@@ -86,7 +86,7 @@ internal sealed class UserService(
             Links =
             [
                 .. subscriptions,
-                .. servers.Concat(EntryLinks.Of(fleet, servers)).Select(ClientLinks.Of).Where(link => link.Length > 0),
+                .. servers.Concat(EntryLinks.Of(fleet, servers, user.Number)).Select(ClientLinks.Of).Where(link => link.Length > 0),
             ],
         };
         return response with { ConnectionProblems = [.. UserDiagnosis.Of(response, fleet, time.GetUtcNow().ToUnixTimeMilliseconds())] };
