@@ -29,6 +29,7 @@ internal sealed class PathReviewTests
         FleetData withStandby = fleet with { Vpn = fleet.Vpn with { Names = [PathFleet.Domain, "other.test"] } };
 
         Assert.That(Notes(fleet).Single(), Does.Contain("against port 443 or the name vpn.test or all TCP traffic would"));
+        Assert.That(Notes(fleet).Single(), Does.EndWith("Add reserves with 'nexaloak vpn paths add-reserves'."));
         Assert.That(Notes(withStandby).Single(), Does.Contain("against port 443 or all TCP traffic would"));
     }
 

@@ -46,7 +46,7 @@ internal static class PathReview
         {
             yield return links.Any(link => link.Server!.IsReserve)
                 ? shared
-                : $"{shared} 'nexaloak vpn preset reality' has reserves, but replaces your config.";
+                : $"{shared} Add reserves with 'nexaloak vpn paths add-reserves'.";
         }
 
         if (
