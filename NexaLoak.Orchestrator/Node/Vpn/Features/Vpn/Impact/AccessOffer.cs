@@ -83,9 +83,9 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnly
             : $"it accepts {OnlyGroups(inbound)}";
     }
 
-    /// <summary>Names a link's inbound, and its path if there are several.</summary>
-    public string NameOf(OfferedLink link) =>
-        Paths.Count(links => links[0].Inbound == link.Inbound) > 1
+    /// <summary>Names a link's inbound, and its path if there are several and the next setup keeps the inbound.</summary>
+    public string NameOf(OfferedLink link, AccessOffer next) =>
+        Paths.Count(links => links[0].Inbound == link.Inbound) > 1 && next.Paths.Any(links => links[0].Inbound == link.Inbound)
             ? $"one path of {link.Inbound} ({InboundReport.Summary(link.Server!)})"
             : $"the inbound {link.Inbound}";
 

@@ -128,7 +128,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
         string? WhyBroken(OfferedLink link) =>
             !hasGrace && old.CredentialFor(link.Server!.Protocol) != next.CredentialFor(link.Server.Protocol) ? "The credentials change."
             : held.SubscriptionPorts.Count == 0 && !link.Server!.HasFixedHost && WhyNameIsLost() is { } retired ? retired
-            : offered.WhyRejected(link, next, after.Names) is { } why ? $"The links of {held.NameOf(link)} stop working: {why}."
+            : offered.WhyRejected(link, next, after.Names) is { } why ? $"The links of {held.NameOf(link, offered)} stop working: {why}."
             : null;
 
         string? WhyUrlIsLost() =>
