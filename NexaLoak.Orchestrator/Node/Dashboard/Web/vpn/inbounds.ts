@@ -10,7 +10,8 @@ import { addPath, addReserves, removePath } from "./paths.js";
 
 export const inboundsCard = (): Child => may("admin") && card("inbounds", t("Inbounds"),
   [button(t("Add a path"), addPath), button(t("Add reserves"), addReserves)],
-  loaded(load("GET /vpn/inbounds", {}), ({ inbounds }) => rows(inbounds.map(inbound => [describe(inbound)]), t("None yet."))));
+  loaded(load("GET /vpn/inbounds", {}, { isInProgress: ({ isChanging }) => isChanging === true }),
+    ({ inbounds }) => rows(inbounds.map(inbound => [describe(inbound)]), t("None yet."))));
 
 const describe = ({ name, protocol, transport, security, port, apps, workingServers, failingServers, paths }: InboundStatus): Child => [
   make("h3", {}, isolated(name)),
@@ -19,7 +20,7 @@ const describe = ({ name, protocol, transport, security, port, apps, workingServ
   note(t("Apps: {apps}", { apps: apps.join(", ") || t("none") })),
   paths && paths.length > 1
     ? rows(paths.map(path =>
-      [[paragraph(english(path.link.detail ?? "")), health(path)], button(t("Remove"), () => removePath(path))]))
+      [[paragraph(english(path.link.detail ?? "")), health(path)], button(t("Remove"), () => removePath(name, path))]))
     : health(paths?.find(path => path.link.works) ?? { workingServers, failingServers }),
 ];
 

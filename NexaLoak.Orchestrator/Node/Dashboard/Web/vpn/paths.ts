@@ -1,10 +1,9 @@
 import type { ClientPathStatus } from "../api/schema.js";
-import { english } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { dropdown, field, numberField } from "../ui/fields.js";
 import { forceFor } from "../ui/impact.js";
 import { ask } from "../ui/task.js";
-import { details, hint, paragraph } from "../ui/widgets.js";
+import { details, hint } from "../ui/widgets.js";
 import { previewTemplate, started } from "./config.js";
 
 export const addPath = () => ask({
@@ -45,13 +44,12 @@ export const addReserves = () => ask({
   done: started,
 });
 
-export const removePath = ({ id, link }: ClientPathStatus) => ask({
+export const removePath = (inbound: string, { id, link }: ClientPathStatus) => ask({
   route: "POST /vpn/paths/remove",
   scope: "admin",
   title: t("Remove a path"),
-  content: paragraph(english(link.detail ?? id)),
   confirm: t("Roll out"),
   request: (_, previewed) => ({ id, ...forceFor(previewed?.impact) }),
-  preview: update => previewTemplate(update),
+  preview: update => previewTemplate(update, [`${inbound}: ${link.detail ?? id}`]),
   done: started,
 });
