@@ -77,8 +77,12 @@ internal static class FleetOptions
 
         void Path(JsonObject path)
         {
+            Text(
+                path["serverName"],
+                text => IsHost(text) && IsName(text),
+                "a host name in ASCII or Punycode, without a scheme or a port. An SNI cannot be an address"
+            );
             Endpoint(path, [.. EndpointKeys, "path", "alpn", "fingerprint", "fragment", "title", "reserve"]);
-            Text(path["serverName"], IsName, "a host name in ASCII or Punycode. An SNI cannot be an address");
             Text(path["address"], text => IsName(text) || IsAddress(text), "an IP address, or a host name in ASCII or Punycode");
             Text(path["path"], IsLine, $"one line of 1 to {MaxTextLength} characters");
             Text(path["title"], IsLine, $"one line of 1 to {MaxTextLength} characters");
