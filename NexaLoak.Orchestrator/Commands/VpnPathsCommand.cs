@@ -73,7 +73,11 @@ internal static class VpnPathsCommand
 
     private static Command BuildReserves()
     {
-        var port = new Option<int?>("--port") { Description = "Their TCP and UDP port. The default is 2087.", HelpName = "PORT" };
+        var port = new Option<int?>("--port")
+        {
+            Description = "Their TCP and UDP port. The default is 2087. Existing reserves move there, which breaks their links.",
+            HelpName = "PORT",
+        };
         var add = new Command("add-reserves", "Add the reserves of the preset reality to any config. Existing links keep working.")
         {
             port,
@@ -121,10 +125,12 @@ internal static class VpnPathsCommand
         + path switch
         {
             { Link.Works: false } => $"no link, because {path.Link.Detail}",
-            { FailingServers.Count: > 0 } => $"{path.Link.Detail}; fails on {string.Join(", ", path.FailingServers)}",
-            { WorkingServers.Count: > 0 } => $"{path.Link.Detail}; works on {string.Join(", ", path.WorkingServers)}",
-            _ => $"{path.Link.Detail}; untested",
+            { WorkingServers: [], FailingServers: [] } => $"{path.Link.Detail}; untested",
+            _ => $"{path.Link.Detail}{On("works", path.WorkingServers)}{On("fails", path.FailingServers)}",
         };
+
+    private static string On(string result, IReadOnlyList<string> servers) =>
+        servers.Count > 0 ? $"; {result} on {string.Join(", ", servers)}" : "";
 
     private static Option<string?> Text(string name, string value, string description) =>
         new(name) { Description = description, HelpName = value };

@@ -36,6 +36,7 @@ internal sealed class PresetTour : ITour
         yield return new(VpnOperations.SetTemplate, preset.Reply!.Body);
         yield return new(VpnOperations.GetInbounds) { Contains = "\"transport\":\"xhttp\",\"security\":\"reality\",\"apps\":[\"Happ\"" };
         yield return new(PathOperations.AddReserves) { Contains = "\"changed\":false" };
+        yield return new(PathOperations.AddReserves, """{ "port": 0 }""", Invalid) { Contains = "Choose another" };
         yield return new(RealityKeyOperations.Get) { Contains = "\"inUse\":true" };
         yield return new(PresetOperations.Get, Reality) { Contains = preset.Reply.Body };
 

@@ -129,6 +129,13 @@ internal sealed class PathEditorTests
         Assert.That(PathReview.SharedRules(links, before.Names), Is.Null);
     }
 
+    [Test]
+    public void Reserves_move_to_another_port_together([Values(2087, 3000)] int port) =>
+        Assert.That(
+            Links(With(AddedReserves.Move(PathEditor.Parse(Preset), port, 443))),
+            Is.EqualTo(Links(Preset).Select(link => link.Replace(":2087", $":{port}", StringComparison.Ordinal)))
+        );
+
     [TestCase("'port': 2087", "Port 2087")]
     [TestCase("'port': 80, 'nexaloak': { 'public': { 'port': 2087 } }", "Port 2087")]
     public void Reserves_take_nothing_from_another_inbound(string fields, string expected) =>

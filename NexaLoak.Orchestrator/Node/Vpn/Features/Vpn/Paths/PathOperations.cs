@@ -39,7 +39,7 @@ internal static class PathOperations
         "addVpnReserves",
         "POST /vpn/reserves",
         Scopes.Admin,
-        "Add the reserves of the preset reality to the VPN config. Existing links keep working.",
+        "Add the reserves of the preset reality to the VPN config, which breaks no link, or move them to another port.",
         (request, context) => EditAsync(request, context, setup => WithReserves(PathEditor.Parse(setup), request.Port, context))
     );
 
@@ -50,7 +50,7 @@ internal static class PathOperations
     {
         if (AddedReserves.AreIn(root))
         {
-            return root;
+            return port is { } wanted ? AddedReserves.Move(root, wanted, context.Get<VpnSettings>().Port) : root;
         }
 
         if (AddedReserves.MissRules(root))

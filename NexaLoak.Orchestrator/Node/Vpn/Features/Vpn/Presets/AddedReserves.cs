@@ -26,10 +26,7 @@ internal static class AddedReserves
     {
         string preset = PresetTemplates.Reality([], RealityOptions.From([]) with { HasReserves = true }, vpnPort);
         JsonObject[] reserves = [.. Inbounds(JsonNode.Parse(preset)!.AsObject()).Where(FleetOptions.IsReserve)];
-        if (!FleetRules.IsPort((uint)port) || port == vpnPort || IsTaken(root, port))
-        {
-            throw OperatorException.Invalid($"Port {port} is invalid, or in use by the VPN config. Choose another for the reserves.");
-        }
+        RequireFree(root, port, vpnPort);
 
         // They admit the users who have access now, and no others.
         string[] groups = [.. Inbounds(root).SelectMany(InboundParser.SeatsOf).Select(seat => UserSeat.GroupOf(seat)!).Distinct()];
@@ -49,12 +46,37 @@ internal static class AddedReserves
         }
     }
 
+    /// <summary>Changes their port in a config that has them, and returns that config.</summary>
+    /// <exception cref="OperatorException">The port is taken.</exception>
+    public static JsonObject Move(JsonObject root, int port, int vpnPort)
+    {
+        string current = $"{Inbounds(root).First(IsRealityReserve)["port"]}";
+        if (current != $"{port}")
+        {
+            RequireFree(root, port, vpnPort);
+            foreach (JsonObject reserve in Inbounds(root).Where(one => FleetOptions.IsReserve(one) && one["port"]?.ToString() == current))
+            {
+                reserve["port"] = port;
+            }
+        }
+
+        return root;
+    }
+
     /// <summary>Whether routing rules name users' inbounds, and so would not apply to the reserves.</summary>
     public static bool MissRules(JsonObject root) =>
         ((root["routing"] as JsonObject)?["rules"] as JsonArray ?? [])
             .OfType<JsonObject>()
             .SelectMany(rule => rule.List("inboundTag") ?? [])
             .Any(tag => Inbounds(root).Any(inbound => inbound.Text("tag") == tag && InboundParser.SeatsOf(inbound).Any()));
+
+    private static void RequireFree(JsonObject root, int port, int vpnPort)
+    {
+        if (!FleetRules.IsPort((uint)port) || port == vpnPort || IsTaken(root, port))
+        {
+            throw OperatorException.Invalid($"Port {port} is invalid, or in use by the VPN config. Choose another for the reserves.");
+        }
+    }
 
     private static bool IsTaken(JsonObject root, int port) =>
         InboundPorts.In(root)(port)
