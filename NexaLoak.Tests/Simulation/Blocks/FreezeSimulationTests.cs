@@ -12,6 +12,7 @@ internal sealed class FreezeSimulationTests
     private static readonly Block FrozenTcp = new(BlockKind.FreezeAll, Network: 0, At: default, 3 * Hour, Pick: 6);
 
     [Test]
+    [Long]
     public void Apps_leave_a_lasting_freeze_and_probes_bypass_the_nodes_after_it([Values(1, 2, 3)] int servers)
     {
         using var run = new BlockRun(new BlockScenario(Seed: 1, servers, BlockScenario.Setup.Plain));
