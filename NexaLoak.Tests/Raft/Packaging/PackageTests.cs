@@ -162,11 +162,13 @@ public sealed class PackageTests
     [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.With), new object[] { "Programs" })]
     public async Task Programs_for_a_released_version_run_with_the_packages(string version)
     {
+        const string neverHandsOver = "MaxWriteStallTicks = int.MaxValue, MaxApplyStallTicks = int.MaxValue, MaxSlowDiskTicks = 0,";
         DirectoryInfo sources = _folder.CreateSubdirectory($"sources-{version}");
         foreach (FileInfo source in new DirectoryInfo(ReleasedVersions.PathOf(version, "Programs")).GetFiles("*.cs"))
         {
             string text = (await File.ReadAllTextAsync(source.FullName))
-                .Replace("ElectionTicks = 10,", "ElectionTicks = i == 0 ? 10 : 10_000, CheckQuorum = false,", StringComparison.Ordinal);
+                .Replace("ElectionTicks = 10,", "ElectionTicks = 10, Priority = i == 0 ? 100 : 0, CheckQuorum = false,", StringComparison.Ordinal)
+                .Replace("Configuration = members,", $"Configuration = members, {neverHandsOver}", StringComparison.Ordinal);
             await File.WriteAllTextAsync(Path.Combine(sources.FullName, source.Name), text);
         }
 
