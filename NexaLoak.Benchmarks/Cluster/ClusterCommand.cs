@@ -44,13 +44,17 @@ internal static class ClusterCommand
             Description = "Another checkout to build and measure too, or the folder of a build of this program, which implies --jit.",
             HelpName = "PATH",
         };
+        var interleave = new Option<bool>("--interleave")
+        {
+            Description = "Alternate between the systems four times a second, which shows small differences on a noisy machine.",
+        };
         var csv = new Option<string?>("--csv") { Description = "Where to write each measurement.", HelpName = "FILE" };
         var markdown = new Option<string?>("--markdown") { Description = "Where to write the medians as a table in Markdown.", HelpName = "FILE" };
         var picture = new Option<string?>("--picture") { Description = "Where to draw the throughput rows, as SVG.", HelpName = "FILE" };
         var command = new RootCommand("Measures clusters of three nodes, ours and others', by turns.")
         {
             full, quick, rows, reads, failOver, payload, inFlight, processes, keys, rates, rounds, seconds, trials, election,
-            peers, etcd, goPath, plainText, jit, baseline, csv, markdown, picture,
+            peers, etcd, goPath, plainText, jit, baseline, interleave, csv, markdown, picture,
         };
         command.SetAction(parsed =>
         {
@@ -78,6 +82,7 @@ internal static class ClusterCommand
                 Jit = parsed.GetValue(jit) || OwnSystem.FindBuild(parsed.GetValue(baseline)) is not null,
                 PlainText = parsed.GetValue(plainText),
                 Baseline = parsed.GetValue(baseline),
+                Interleave = parsed.GetValue(interleave),
                 Csv = parsed.GetValue(csv),
                 Markdown = parsed.GetValue(markdown),
                 Picture = parsed.GetValue(picture),

@@ -26,6 +26,9 @@ internal sealed record ClusterOptions
     /// <summary>Ours is measured without TLS too.</summary>
     public required bool PlainText { get; init; }
 
+    /// <summary>The systems of a row alternate in short slices, so that a change of the machine's speed affects them alike.</summary>
+    public bool Interleave { get; init; }
+
     public string? Baseline { get; init; }
 
     public string? Csv { get; init; }

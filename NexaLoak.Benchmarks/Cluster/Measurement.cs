@@ -3,16 +3,16 @@ using System.Net.Sockets;
 using NexaLoak.Benchmarks.Cluster.Floor;
 using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Peers;
-using NexaLoak.Benchmarks.Cluster.Workload;
 
 namespace NexaLoak.Benchmarks.Cluster;
 
-/// <summary>Measures each row on each system in turn, every time on a new cluster that has the machine to itself.</summary>
+/// <summary>Measures each row on each system in turn, every time on a new cluster. Only one is under load at a time.</summary>
 internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem> systems, string folder, Action<Sample> onSample)
 {
     private const int MaxAttempts = 3;
 
     private static readonly TimeSpan _steadyElectionTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan _slice = TimeSpan.FromMilliseconds(250);
     private static readonly Row _failoverLoad = new(RowKind.FixedRate, Payload: 16, Rate: 500);
 
     private readonly List<Sample> _samples = [];
@@ -29,9 +29,13 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
             {
                 Console.WriteLine($"round {round} of {options.Rounds}: {row}");
                 ISystem[] order = [.. systems.Where(system => system.Has(row))];
-                for (int i = 0; i < order.Length * options.TrialsOf(row); i++)
+                order = [.. order.Select((_, i) => order[(i + round - 1) % order.Length])];
+                ISystem[][] turns = options.Interleave && row.Kind != RowKind.FixedRate && !row.IsSingle
+                    ? [[.. order.Where(static system => system is not FloorSystem)]]
+                    : [.. order.Chunk(1)];
+                for (int i = 0; i < turns.Length * options.TrialsOf(row); i++)
                 {
-                    await MeasureAsync(order[(i + round - 1) % order.Length], row, round);
+                    await MeasureAsync(turns[i % turns.Length], row, round);
                 }
             }
         }
@@ -39,7 +43,7 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
         return _samples;
     }
 
-    private async Task MeasureAsync(ISystem system, Row row, int round)
+    private async Task MeasureAsync(ISystem[] turn, Row row, int round)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
         {
@@ -47,7 +51,7 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
             try
             {
                 var setup = new ClusterSetup(data.FullName, row, row.IsSingle ? options.ElectionTimeout : _steadyElectionTimeout);
-                Sample[] samples = row.IsSingle ? await FailOverAsync((Library)system, setup, round) : [await LoadAsync(system, setup, round)];
+                Sample[] samples = row.IsSingle ? await FailOverAsync((Library)turn[0], setup, round) : await LoadAsync(turn, setup, round);
                 foreach (Sample sample in samples)
                 {
                     _samples.Add(sample with { Repeated = attempt });
@@ -59,7 +63,8 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
             catch (Exception e) when (e is InvalidOperationException or IOException or SocketException or HttpRequestException
                 or TimeoutException)
             {
-                Console.WriteLine($"  {system.Name} failed in attempt {attempt + 1} of {MaxAttempts}: {e.Message}");
+                string names = string.Join(" or ", turn.Select(static system => system.Name));
+                Console.WriteLine($"  {names} failed in attempt {attempt + 1} of {MaxAttempts}: {e.Message}");
             }
             finally
             {
@@ -72,36 +77,32 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
         Failures++;
     }
 
-    private async Task<Sample> LoadAsync(ISystem system, ClusterSetup setup, int round)
+    private async Task<Sample[]> LoadAsync(ISystem[] turn, ClusterSetup setup, int round)
     {
-        Row row = setup.Row;
-        await using ICluster cluster = await system.StartAsync(setup);
-        await cluster.WriteOnceAsync();
-        double appliedAtStart = (await cluster.UsageAsync()).Applied;
-        LoadResult warmUp = await cluster.LoadAsync(row, options.WarmUpOf(row));
-        Usage before = await cluster.UsageAsync();
-
-        // The floor has no log or snapshots, so it is steady from the start.
-        LoadResult result = await cluster.LoadAsync(row, system is FloorSystem ? options.Time / 5 : options.TimeOf(row));
-        Usage used = await cluster.UsageAsync() - before;
-        if (result.Failed > 0 || result.Answered == 0)
+        List<LoadRun> runs = [];
+        try
         {
-            throw new InvalidOperationException($"{result.Failed} requests failed, and {result.Answered} succeeded.");
+            foreach (ISystem system in turn)
+            {
+                string own = Directory.CreateDirectory(Path.Combine(setup.Folder, system.Name)).FullName;
+                runs.Add(new LoadRun(system.Name, await system.StartAsync(setup with { Folder = own }), setup.Row));
+                await runs[^1].WarmUpAsync(options.WarmUpOf(setup.Row));
+            }
+
+            // The floor has no log or snapshots, so it is steady from the start.
+            TimeSpan time = turn is [FloorSystem] ? options.Time / 5 : options.TimeOf(setup.Row);
+            int slices = turn.Length == 1 ? 1 : (int)(time / _slice);
+            for (int i = 0; i < slices * runs.Count; i++)
+            {
+                await runs[i % runs.Count].AddSliceAsync(time / slices);
+            }
+
+            return await Task.WhenAll(runs.Select(run => run.FinishAsync(round)));
         }
-
-        if (!row.IsRead && !double.IsNaN(appliedAtStart))
+        finally
         {
-            double expected = appliedAtStart + warmUp.Answered + result.Answered;
-            await Poll.UntilAsync("all acknowledged writes to be applied", async () => (await cluster.UsageAsync()).Applied >= expected);
+            await Task.WhenAll(runs.Select(static run => run.DisposeAsync().AsTask()));
         }
-
-        double count = result.Answered;
-        return new Sample(
-            system.Name, setup.Row, round, result.P50, count / result.Seconds, result.P99,
-            used.Processor.TotalMicroseconds / count, used.Syncs / count, used.Messages / count, used.Snapshots)
-        {
-            PeakMemory = cluster.PeakMemory,
-        };
     }
 
     private async Task<Sample[]> FailOverAsync(Library library, ClusterSetup setup, int round)
