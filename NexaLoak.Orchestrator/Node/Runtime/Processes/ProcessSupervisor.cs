@@ -43,6 +43,18 @@ internal sealed partial class ProcessSupervisor(
     /// <summary>The time since the last start, or since this supervisor was created.</summary>
     public TimeSpan RunTime => time.GetElapsedTime(Volatile.Read(ref _startedAt));
 
+    /// <summary>Whether a request has yet to be handled.</summary>
+    public bool IsBusy
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return (_waiting ?? _current) is { Handled.Task.IsCompleted: false };
+            }
+        }
+    }
+
     /// <summary>Has the program inspected again, without waiting for the restart delay.</summary>
     public void Wake() => _woken.Writer.TryWrite(true);
 
@@ -121,6 +133,11 @@ internal sealed partial class ProcessSupervisor(
         {
             _woken.Reader.TryRead(out _);
             _needsRestart |= _waiting is { IsRestart: true };
+            if (_waiting is not null && _current is { Handled.Task.IsCompleted: false })
+            {
+                _current.Fail("Its supervisor was interrupted; see the log.");
+            }
+
             (_current, _waiting) = (_waiting ?? _current, null);
         }
     }

@@ -12,7 +12,7 @@ internal sealed partial class EngineSupervisor(
     private const string Held = "An operator has stopped it.";
 
     /// <summary>Enough for a slow server to read a config with many users.</summary>
-    public static readonly TimeSpan StartupTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StartupTime = TimeSpan.FromMinutes(1);
 
     private readonly ILogger _logger = logger;
     private readonly TaskCompletionSource _requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -26,6 +26,9 @@ internal sealed partial class EngineSupervisor(
     /// <summary>Whether a start is under way, or so recent that the service may not answer yet.</summary>
     public bool IsStarting =>
         !Volatile.Read(ref _isHeld) && Time.GetElapsedTime(0).Ticks < Volatile.Read(ref _startingUntilTicks);
+
+    /// <summary>Whether a restart was requested, and the next process does not run yet.</summary>
+    public bool IsRestarting => Supervisor.IsBusy;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
@@ -51,6 +54,12 @@ internal sealed partial class EngineSupervisor(
     /// <summary>Has the service started, unless it runs already.</summary>
     public void Start()
     {
+        if (!_requested.Task.IsCompleted)
+        {
+            // An adopted engine may have just been started too.
+            MarkStarting();
+        }
+
         Supervisor.Wake();
         _requested.TrySetResult();
     }
@@ -95,7 +104,7 @@ internal sealed partial class EngineSupervisor(
 
     async Task ISupervisedProgram.LaunchAsync(CancellationToken cancellationToken)
     {
-        Volatile.Write(ref _startingUntilTicks, (Time.GetElapsedTime(0) + StartupTime).Ticks);
+        MarkStarting();
         await (site?.PrepareAsync(cancellationToken) ?? Task.CompletedTask);
         await host.StartAsync(cancellationToken);
         Interlocked.Increment(ref _runs);
@@ -134,6 +143,8 @@ internal sealed partial class EngineSupervisor(
 
     /// <inheritdoc/>
     protected override Task ShutDownAsync() => host.DisposeAsync().AsTask();
+
+    private void MarkStarting() => Volatile.Write(ref _startingUntilTicks, (Time.GetElapsedTime(0) + StartupTime).Ticks);
 
     private StartRequest RequestRestart()
     {
