@@ -19,9 +19,10 @@ internal static class LocalSocket
     public static async ValueTask<Stream> ConnectAsync(
         EndPoint target, CancellationToken cancellationToken, ReadOnlyMemory<byte> greeting = default)
     {
-        Socket socket = await OutgoingSocket.ConnectAsync(target, cancellationToken);
+        var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
+            await socket.ConnectAsync(target, cancellationToken);
             if (!greeting.IsEmpty)
             {
                 await socket.SendAsync(greeting, cancellationToken);

@@ -18,7 +18,6 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
         {
             AllowAutoRedirect = false,
             UseCookies = false,
-            ConnectCallback = OutgoingSocket.OpenAsync,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
         }
     )

@@ -31,11 +31,10 @@ internal sealed class SiteSupervisorTests
 
         int pid = await PidAsync();
         using SiteSupervisor second = Node();
-        Task prepared = second.PrepareAsync(default);
-        await second.StartAsync(default);
-        await prepared;
+        await second.PrepareAsync(default);
         Assert.That(await PidAsync(), Is.EqualTo(pid));
 
+        await second.StartAsync(default);
         await ProgramRun.SignalAsync(pid, "KILL");
         await Eventually.HoldsAsync(async () => await PidAsync() is > 0 and var next && next != pid, "the site is restarted");
 
@@ -60,11 +59,10 @@ internal sealed class SiteSupervisorTests
         await host.ConfigureAsync(files.Merge("""{ "html": "home" }""").ToJsonString(), default);
         var time = new FastProbes();
         using var supervisor = new SiteSupervisor(files.Server, host, launcher, plane.Client, time, NullLogger<SiteSupervisor>.Instance);
-        Task prepared = supervisor.PrepareAsync(default);
-        await supervisor.StartAsync(default);
-        await prepared;
+        await supervisor.PrepareAsync(default);
         int pid = await PidAsync();
 
+        await supervisor.StartAsync(default);
         await Eventually.Holds(() => time.Probes >= 5, "the site answers probes");
         Assert.That(await PidAsync(), Is.EqualTo(pid));
 
@@ -72,9 +70,8 @@ internal sealed class SiteSupervisorTests
         await Eventually.HoldsAsync(
             async () =>
             {
-                int current = await PidAsync();
-                time.Deadlines.Advance(current == pid ? TimeSpan.FromMinutes(1) : TimeSpan.Zero);
-                return current > 0 && current != pid;
+                time.Deadlines.Advance(TimeSpan.FromMinutes(1));
+                return await PidAsync() is > 0 and var next && next != pid;
             },
             "the site is restarted"
         );

@@ -12,7 +12,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>Changes and lists the users of an engine that runs.</summary>
-internal sealed class EngineUsers : IEngineUsers
+internal sealed class EngineUsers : IDisposable
 {
     public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
@@ -39,7 +39,11 @@ internal sealed class EngineUsers : IEngineUsers
         _client = new HandlerService.HandlerServiceClient(_channel);
     }
 
-    /// <inheritdoc/>
+    /// <summary>Makes one change. Making it twice does no harm.</summary>
+    /// <exception cref="RpcException">The engine does not answer, or can't do it.</exception>
+    public Task ApplyAsync(UserChange change, CancellationToken cancellationToken) => ApplyAsync(change, CallTimeout, cancellationToken);
+
+    /// <summary>The same with another timeout.</summary>
     public async Task ApplyAsync(UserChange change, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Xray would list a Shadowsocks user twice, and a removal would leave one.

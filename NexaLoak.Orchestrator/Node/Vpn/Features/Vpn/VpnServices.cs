@@ -20,7 +20,6 @@ internal static class VpnServices
         services.AddSingleton(settings)
             .AddSingleton(site)
             .AddSingleton<ChildLauncher>()
-            .AddSingleton<IProgramRunner>(all => all.GetRequiredService<ChildLauncher>())
             .AddSingleton<DataPlaneLocator>()
             .AddSingleton<DataPlaneHandover>()
             .AddSingleton<AdoptedConfiguration>()
@@ -52,8 +51,8 @@ internal static class VpnServices
             .AddController<EngineSupervisor>()
             .AddController<VpnConfigController>()
             .AddController<LocalKeyReporter>()
-            .AddSingleton<IStepChecks, StepChecks>()
-            .AddSingleton<IInboundConnections, InboundConnections>()
+            .AddSingleton<StepChecks>()
+            .AddSingleton<InboundConnections>()
             .AddController<RestartDrain>()
             .AddController<VpnStepRunner>()
             .AddController<ServiceSteering>();

@@ -30,12 +30,7 @@ internal sealed partial class SiteRequests(SiteSettings settings, AdminProxy adm
     );
     private readonly HttpMessageInvoker _page = ReverseProxy.Client(LocalSocket.HandlerFor(settings.PageSocket));
     private readonly HttpMessageInvoker _decoy = ReverseProxy.Client(
-        new SocketsHttpHandler
-        {
-            MaxConnectionsPerServer = MaxDecoyConnections,
-            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
-            ConnectCallback = OutgoingSocket.OpenAsync,
-        }
+        new SocketsHttpHandler { MaxConnectionsPerServer = MaxDecoyConnections, PooledConnectionLifetime = TimeSpan.FromMinutes(5) }
     );
 
     private long _loggedAt;

@@ -37,15 +37,7 @@ internal sealed partial class EngineRelease : IDisposable
         }
 
         (_kind, _site, _isOnThisMachine) = (kind, url.AbsoluteUri.TrimEnd('/'), url.IsLoopback);
-        _http = new HttpClient(
-            handler
-                ?? new SocketsHttpHandler
-                {
-                    UseProxy = !url.IsLoopback,
-                    ActivityHeadersPropagator = null,
-                    ConnectCallback = OutgoingSocket.OpenAsync,
-                }
-        )
+        _http = new HttpClient(handler ?? new SocketsHttpHandler { UseProxy = !url.IsLoopback, ActivityHeadersPropagator = null })
         {
             Timeout = TimeSpan.FromSeconds(30),
         };

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -8,13 +7,11 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
 /// <summary>
 /// Drains this server before a planned restart of its engine. As a controller it ends every such drain that no caller holds, including
-/// one from before the node was restarted, but not while the engine is starting.
+/// one from before the node was restarted.
 /// </summary>
 internal sealed partial class RestartDrain(
     VpnSite site,
-    IInboundConnections connections,
-    EngineSupervisor engine,
-    IStepChecks port,
+    InboundConnections connections,
     FleetState state,
     FleetProposer proposer,
     TimeProvider time,
@@ -67,26 +64,25 @@ internal sealed partial class RestartDrain(
         // An overloaded server has users, even if none of their connections lasts.
         async Task<bool> IsOverloadedAsync() =>
             Overload.IsReported(state.View.Fleet, site.Node)
-            && !await state.WaitAsync(fleet => !Overload.IsReported(fleet, site.Node), Interval, Time, cancellationToken);
+            && !await state.WaitAsync(fleet => !Overload.IsReported(fleet, site.Node), Interval, cancellationToken);
     }
 
     /// <inheritdoc/>
-    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        int run = engine.Runs;
-        if (IsReleased() && (!engine.IsStarting || await port.IsListeningAsync(cancellationToken)) && IsReleased())
+        if (Volatile.Read(ref _leases) == 0)
         {
             proposer.TryForward(new Command { DrainForRestart = new DrainForRestart { IsOver = true } });
         }
 
-        bool IsReleased() => Volatile.Read(ref _leases) == 0 && !engine.IsRestarting && engine.Runs == run;
+        return Task.CompletedTask;
     }
 
     private async Task<bool> TryDrainAsync(CancellationToken cancellationToken) =>
         state.View.Fleet.FindServer(site.Node) is { IsDrained: true }
         || (
             proposer.TryForward(new Command { DrainForRestart = new DrainForRestart() })
-            && await state.WaitAsync(fleet => fleet.RestartDrains.Contains(site.Node), GrantTimeout, Time, cancellationToken)
+            && await state.WaitAsync(fleet => fleet.RestartDrains.Contains(site.Node), GrantTimeout, cancellationToken)
         );
 
     [LoggerMessage(LogLevel.Information, "Waiting up to {Seconds:0} s for connections to end before the VPN engine restarts.")]
