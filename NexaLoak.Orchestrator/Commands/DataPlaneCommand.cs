@@ -28,7 +28,9 @@ internal static class DataPlaneCommand
         using ILoggerFactory loggers = LoggerFactory.Create(logging => NodeLogging.Configure(logging, LogFormat.Text));
         using IDisposable trimmer = MemoryTrimmer.Start();
         using var launcher = new ChildLauncher();
-        await new DataPlaneServer(launcher, IsOutdated, TimeProvider.System, loggers).RunAsync(listener, cancellationToken);
+        var server = new DataPlaneServer(launcher, IsOutdated, TimeProvider.System, loggers);
+        await using SystemdWatchdog? watchdog = SystemdWatchdog.Start(loggers, () => server.CurrentRequest);
+        await server.RunAsync(listener, cancellationToken);
         return 0;
     }
 

@@ -32,7 +32,10 @@ internal sealed class ClockCheck(TimeProvider time) : IDoctorCheck
     // No token goes along, and whatever the answer is, it has a date.
     private static async Task<DateTimeOffset?> AskAsync(Uri api, CancellationToken cancellationToken)
     {
-        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = !api.IsLoopback };
+        using var handler = new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false, UseCookies = false, UseProxy = !api.IsLoopback, ConnectCallback = OutgoingSocket.OpenAsync,
+        };
         using var http = new HttpClient(handler) { Timeout = Patience };
         http.DefaultRequestHeaders.UserAgent.ParseAdd(OutgoingHttp.UserAgent);
         try

@@ -80,7 +80,10 @@ internal static partial class DashboardTunnel
     // A server that forbids forwarding only says so when a connection is made.
     private static async Task CheckAsync(IPEndPoint local, string server, CancellationToken cancellationToken)
     {
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = CheckTimeout };
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, ConnectCallback = OutgoingSocket.OpenAsync })
+        {
+            Timeout = CheckTimeout,
+        };
         try
         {
             (await http.GetAsync(new Uri($"http://{local}/"), cancellationToken)).Dispose();

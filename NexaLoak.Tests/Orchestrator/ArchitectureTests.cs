@@ -43,6 +43,7 @@ public sealed partial class ArchitectureTests
         ["Compatibility"] = ["Api", "Configuration", "Features", "Fleet"],
         ["Features"] = ["Api", "Compatibility", "Configuration", "Fleet", "Processes", "Providers.Certificates", "Providers.Chats", "Providers.Clouds", "Providers.Dns", "Providers.Reach", "Providers.Shell", "Sealing"],
         ["Api"] = ["Fleet"],
+        ["Processes"] = ["Api"],
         ["Providers"] = ["Configuration", "Fleet"],
         ["Sealing"] = ["Configuration"],
         ["Configuration"] = ["Fleet"],

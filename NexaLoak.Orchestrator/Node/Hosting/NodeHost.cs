@@ -20,6 +20,8 @@ internal static partial class NodeHost
     /// <exception cref="OperatorException">It can't start, or could not go on.</exception>
     public static async Task RunAsync(NodeConfiguration written, LogFormat logFormat)
     {
+        using ILoggerFactory loggers = LoggerFactory.Create(logging => NodeLogging.Configure(logging, logFormat));
+        await using SystemdWatchdog? watchdog = SystemdWatchdog.Start(loggers);
         var standing = new Standing(written.DataDirectory, !written.Self.IsJoined, written.Tls.Certificate);
         string role;
         do

@@ -1,5 +1,3 @@
-using System.Net.Sockets;
-using System.Text;
 using NexaLoak.Orchestrator.Features;
 
 namespace NexaLoak.Orchestrator.Hosting;
@@ -8,8 +6,9 @@ namespace NexaLoak.Orchestrator.Hosting;
 /// <param name="socket">Where systemd listens, as <c>NOTIFY_SOCKET</c> names it: a path, or a name that begins with <c>@</c>.</param>
 /// <param name="standing">Tells whether the process ends, or goes on at once with a vote or without one.</param>
 /// <param name="logger">Told when systemd does not take the news.</param>
-internal sealed partial class SystemdNotifier(string socket, Standing standing, ILogger<SystemdNotifier> logger) : IHostedLifecycleService
+internal sealed class SystemdNotifier(string socket, Standing standing, ILogger<SystemdNotifier> logger) : IHostedLifecycleService
 {
+    private readonly SystemdSocket _systemd = new(socket, logger);
     private readonly string _role = standing.Role;
 
     /// <inheritdoc/>
@@ -19,36 +18,15 @@ internal sealed partial class SystemdNotifier(string socket, Standing standing, 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <summary>All services have started by now, and the web server is one of them.</summary>
-    public Task StartedAsync(CancellationToken cancellationToken) => TellAsync("READY=1", cancellationToken);
+    public Task StartedAsync(CancellationToken cancellationToken) => _systemd.SendAsync("READY=1", cancellationToken);
 
     /// <summary>systemd ends a process that says this and then goes on.</summary>
     public Task StoppingAsync(CancellationToken cancellationToken) =>
-        standing.Role == _role && !standing.WantsRestart ? TellAsync("STOPPING=1", cancellationToken) : Task.CompletedTask;
+        standing.Role == _role && !standing.WantsRestart ? _systemd.SendAsync("STOPPING=1", cancellationToken) : Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    private async Task TellAsync(string news, CancellationToken cancellationToken)
-    {
-        try
-        {
-            // A name in the kernel's own space begins with a zero, which no environment variable can hold.
-            var systemd = new UnixDomainSocketEndPoint(socket.StartsWith('@') ? $"\0{socket[1..]}" : socket);
-            using var sender = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-            await sender.SendToAsync(Encoding.UTF8.GetBytes(news), systemd, cancellationToken);
-        }
-        catch (Exception error) when (error is SocketException or ArgumentException)
-        {
-            LogUnheard(news, socket, error.Message);
-        }
-    }
-
-    [LoggerMessage(
-        LogLevel.Warning,
-        "Failed to send {News} to systemd at {Socket}: {Reason} systemd may consider the node hung and stop it: "
-            + "check the unit's Type and NotifyAccess.")]
-    private partial void LogUnheard(string news, string socket, string reason);
 }

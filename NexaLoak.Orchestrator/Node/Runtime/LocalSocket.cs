@@ -19,10 +19,9 @@ internal static class LocalSocket
     public static async ValueTask<Stream> ConnectAsync(
         EndPoint target, CancellationToken cancellationToken, ReadOnlyMemory<byte> greeting = default)
     {
-        var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
+        Socket socket = await OutgoingSocket.ConnectAsync(target, cancellationToken);
         try
         {
-            await socket.ConnectAsync(target, cancellationToken);
             if (!greeting.IsEmpty)
             {
                 await socket.SendAsync(greeting, cancellationToken);

@@ -11,7 +11,14 @@ internal static class OutgoingHttp
     /// <summary>A client that sends a User-Agent, and uses neither a proxy nor cookies.</summary>
     public static HttpClient Create(TimeSpan timeout)
     {
-        var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, UseCookies = false })
+        var http = new HttpClient(
+            new SocketsHttpHandler
+            {
+                UseProxy = false,
+                UseCookies = false,
+                ConnectCallback = OutgoingSocket.OpenAsync,
+            }
+        )
         {
             Timeout = timeout,
             MaxResponseContentBufferSize = MaxResponseBytes,

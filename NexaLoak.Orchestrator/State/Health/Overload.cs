@@ -9,10 +9,8 @@ internal static class Overload
     // A wave of reconnections is over long before.
     private const long LimitMs = 5 * TimeSpan.MillisecondsPerMinute;
 
-    /// <summary>Whether a server says so. One that the leader has lost could not withdraw its report, so that does not count.</summary>
-    public static bool IsReported(FleetData fleet, string server) =>
-        fleet.ChecksOf(server).OverloadedSinceUnixMs > 0
-        && fleet.Nodes.GetValueOrDefault(server) is { Control: not ControlState.Unreachable };
+    /// <inheritdoc cref="ServerView.IsOverloaded"/>
+    public static bool IsReported(FleetData fleet, string server) => fleet.FindServer(server) is { IsOverloaded: true };
 
     /// <summary>Whether the leader has recently lost a server that said so. Its engine may still be serving.</summary>
     public static bool WasReported(FleetData fleet, string server, long nowUnixMs) =>

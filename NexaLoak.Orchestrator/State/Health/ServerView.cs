@@ -61,6 +61,9 @@ internal readonly partial struct ServerView(FleetData fleet, FleetNode node)
     /// <summary>The server has crashed or is disconnected, so the fleet cannot rely on it for anything new.</summary>
     public bool IsLost => HasCrashed || IsDisconnected;
 
+    /// <summary>The server reports a lack of CPU. A disconnected one could not withdraw that report, so it does not count.</summary>
+    public bool IsOverloaded => fleet.ChecksOf(node.Name).OverloadedSinceUnixMs > 0 && !IsDisconnected;
+
     /// <summary>The server is connected again after a crash, but is not yet trusted with users.</summary>
     public bool IsRecovering => HasCrashed && IsConnected;
 

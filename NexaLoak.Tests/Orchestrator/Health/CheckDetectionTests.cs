@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
@@ -6,6 +7,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
@@ -112,6 +114,45 @@ internal sealed class CheckDetectionTests
 
         Report(4, Passed);
         await _time.AdvanceUntilAsync(() => Out is [], "it returns");
+    }
+
+    [TestCase("n4", 1u, true)]
+    [TestCase("n4", 100u, false)]
+    [TestCase("n3", 1u, false)]
+    public async Task A_full_disk_explains_the_failed_checks_of_its_own_server(string server, uint freeMib, bool isExplained)
+    {
+        Report(4, Failed);
+        await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
+        var vitals = new ServerVitals(View.NowUnixMs, 0, 0, 1, 1, freeMib, ImmutableSortedDictionary<string, uint>.Empty);
+        FleetData fleet = Fleet with { Vitals = Fleet.Vitals.SetItem(server, vitals) };
+
+        ImmutableArray<Verdict> findings = Findings.All(fleet, View, ServerReview.Fresh(fleet, View));
+
+        Assert.That(findings.Select(finding => finding.You), Has.Exactly(isExplained ? 0 : 1).Contains("firewall of n4"));
+        Assert.That(
+            findings.Select(finding => finding.Doing),
+            Has.Exactly(isExplained ? 1 : 0).EndsWith("Likely effects: n4 fails the egress check.")
+        );
+    }
+
+    [Test]
+    public void The_full_disk_of_the_asked_node_is_one_finding()
+    {
+        NodeView full = View with
+        {
+            IsDiskFull = true,
+            Trouble = "The disk is nearly full.",
+            Vpn = View.Vpn with { DocumentError = "No space left on device." },
+            Degraded = View.Degraded.Add("FirewallController", 1),
+        };
+        ImmutableArray<ServerSummary> servers = ServerReview.Fresh(Fleet, View);
+
+        Verdict added = Findings.All(Fleet, full, servers).Except(Findings.All(Fleet, View, servers)).Single();
+
+        Assert.That(
+            added.Doing,
+            Is.EqualTo("The disk is nearly full. Likely effects: n1 cannot use the latest VPN config; n1 is degraded.")
+        );
     }
 
     [Test]

@@ -72,6 +72,16 @@ public sealed class StagedUpgradeTests : IDisposable
     }
 
     [Test]
+    public void An_overloaded_server_is_upgraded_last()
+    {
+        Begin(servers: 3);
+        Send(new Command { ReportOverload = new() { IsOverloaded = true } }, proposer: 2);
+        Run(Ample);
+
+        Assert.That(_installed, Is.EqualTo([3, 1, 2]));
+    }
+
+    [Test]
     public void A_package_that_fails_only_on_the_old_or_the_new_leader_is_rolled_back_there([Values(1, 2)] int leader, [Values] Fault fault)
     {
         Begin(3);

@@ -1,30 +1,33 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Edge;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
 
-/// <summary>How an engine's crashes appear in the status.</summary>
+/// <summary>How a program's crashes appear in the status.</summary>
 [Parallelizable]
 public sealed class CrashSeriesTests
 {
     [TestCase(3, 30, true)]
     [TestCase(3, 6, true)]
     [TestCase(2, 30, false)]
-    [TestCase(3, 1, false)]
     [TestCase(3, 601, false)]
     public void Three_close_crashes_are_reported_for_ten_minutes(int count, int runSeconds, bool isReported)
     {
         var time = new ManualTimeProvider();
         var health = new ControllerHealth(time);
-        using var crashes = new CrashSeries(health, new VpnReporter(new VpnSettings(443)), time);
+        using var crashes = new CrashSeries("The site", health, time);
         for (int crash = 0; crash < count; crash++)
         {
             time.Advance(TimeSpan.FromSeconds(runSeconds));
-            crashes.Add(TimeSpan.FromSeconds(runSeconds), "it was killed.");
+            crashes.Add("it was killed.");
         }
 
         time.Advance(TimeSpan.FromMinutes(9));
@@ -49,17 +52,35 @@ public sealed class CrashSeriesTests
         Assert.That((verdict.Level, verdict.You), Is.EqualTo((VerdictLevel.NeedsYou, "Fix the cause: It was killed.")));
     }
 
+    [TestCase(nameof(SiteSupervisor), "The site of n1 is failing")]
+    [TestCase(nameof(EdgeSupervisor), "The edge proxy of n1 is failing")]
+    public void Other_failing_programs_are_named_and_need_the_operator_after_a_minute(string controller, string headline)
+    {
+        NodeView view = RolloutLog.LeaderView;
+        view = view with { Degraded = view.Degraded.Add(controller, view.NowUnixMs - 60_000) };
+
+        Verdict verdict = ControllerFindings.Of(RolloutLog.Create(1).State.View.Fleet, view).Single();
+
+        Assert.That((verdict.Level, verdict.Headline), Is.EqualTo((VerdictLevel.NeedsYou, headline)));
+    }
+
     [Test]
     public void A_single_crash_is_a_warning_for_a_day()
     {
         var time = new ManualTimeProvider();
         var reporter = new VpnReporter(new VpnSettings(443));
-        using var crashes = new CrashSeries(new ControllerHealth(time), reporter, time);
-
-        crashes.Add(TimeSpan.FromHours(1), "It was killed.");
+        using var folder = new TempDirectory();
+        using var engine = new EngineSupervisor(
+            new VpnSettings(443),
+            new FakeHost(folder.Path),
+            reporter,
+            time,
+            NullLogger<EngineSupervisor>.Instance
+        );
+        engine.RestartHung();
         reporter.OnRunning();
 
-        Assert.That(WarningAfter(hours: 23), Does.EndWith("It was killed."));
+        Assert.That(WarningAfter(hours: 23), Does.Contain("It stopped accepting connections"));
         Assert.That(WarningAfter(hours: 24), Is.Empty);
 
         string WarningAfter(int hours) => VpnReview.Warning(reporter.Report, time.GetUtcNow().AddHours(hours).ToUnixTimeMilliseconds());

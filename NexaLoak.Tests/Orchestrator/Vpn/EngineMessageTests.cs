@@ -35,7 +35,7 @@ public sealed class EngineMessageTests
             : new UserSeat("vpn", protocol, "", "id", UserLists.Read(protocol == "vless" ? """{ "flow": "xtls-rprx-vision", "level": 1 }""" : """{ "level": 1 }"""));
 
         using var users = new EngineUsers(EngineKind.Xray, socket);
-        await users.ApplyAsync(new UserChange("vpn", Label, Id, seat), CancellationToken.None);
+        await users.ApplyAsync(new UserChange("vpn", Label, Id, seat), EngineUsers.CallTimeout, CancellationToken.None);
 
         Assert.That(Describe(heard), Is.EqualTo(Describe(Convert.FromHexString(others))));
     }

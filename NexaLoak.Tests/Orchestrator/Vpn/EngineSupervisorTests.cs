@@ -28,7 +28,7 @@ public sealed class EngineSupervisorTests
     [Test]
     public void The_wait_grows_while_the_service_ends_soon()
     {
-        var delay = new RestartDelay();
+        var delay = new RestartDelay(longest: TimeSpan.FromMinutes(1));
 
         Assert.That(Enumerable.Range(0, 8).Select(_ => delay.After(TimeSpan.FromSeconds(5)).TotalSeconds), Is.EqualTo([1, 2, 4, 8, 16, 32, 60, 60]));
         Assert.That(delay.After(TimeSpan.FromMinutes(2)).TotalSeconds, Is.EqualTo(1));

@@ -17,12 +17,9 @@ using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
-using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
-using NexaLoak.Orchestrator.Features.Vpn.Running;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
@@ -38,15 +35,12 @@ internal static class ExemptControllers
                 typeof(CheckReporter)
             ),
             .. Because(
-                "It runs or watches the engine. EngineModel and ServerAgents stand in.",
-                typeof(EngineSupervisor),
-                typeof(EngineWatchdog),
-                typeof(EngineWatch),
+                "The engine simulation runs it. Here, EngineModel and ServerAgents stand in.",
+                Engines.SimulatedNode.EngineControllers
+            ),
+            .. Because(
+                "It downloads the engine, or reports what it runs. ServerAgents stands in.",
                 typeof(EngineDownloader),
-                typeof(VpnConfigController),
-                typeof(VpnStepRunner),
-                typeof(RestartDrain),
-                typeof(ServiceSteering),
                 typeof(AppliedReporter)
             ),
             .. Because(

@@ -1,6 +1,4 @@
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Processes;
@@ -18,17 +16,19 @@ internal sealed partial class EdgeSupervisor(
     ILogger<EdgeSupervisor> logger,
     DataPlaneClient? dataPlane = null,
     IRaft? raft = null
-) : Controller(time, logger)
+) : Controller(time, logger), ISupervisedProgram
 {
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
+    private const string Title = "HAProxy";
+
     private static readonly TimeSpan AdoptionTimeout = TimeSpan.FromSeconds(20);
 
     private readonly string _map = Path.Combine(folder, "countries.map");
     private readonly ChildRecord _record = new(Path.Combine(folder, "haproxy.pid"));
-    private ProxyProcess? _process;
+    private readonly ProcessSlot _slot = new(Title, launcher, dataPlane, DataPlaneClient.EdgeProxy);
+    private readonly ILogger _logger = logger;
 
-    // What HAProxy was told. Null when that is unknown, after a failed command: only a restart makes it known again.
-    private EdgeTable? _table;
+    // The table that HAProxy had when it was adopted; null for a new process.
+    private EdgeTable? _adopted;
 
     /// <summary>The running HAProxy.</summary>
     public EdgeSocket Socket { get; } = new(Path.Combine(folder, "edge.sock"));
@@ -36,57 +36,86 @@ internal sealed partial class EdgeSupervisor(
     /// <summary>Why this node must not run it; <c>null</c> if it may. The controller is then degraded, which the status shows.</summary>
     public string? Refusal { get; init; }
 
-    /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet);
+    Func<CancellationToken, Task> ISupervisedProgram.Probe => token => Socket.AskAsync("show info", token);
 
     /// <inheritdoc/>
-    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override Trigger Trigger => Trigger.Continuous;
+
+    private ProcessSupervisor Supervisor =>
+        LazyInitializer.EnsureInitialized(ref field, () => new ProcessSupervisor(Title, this, Health, Time, _logger));
+
+    /// <inheritdoc/>
+    public override void Dispose()
     {
-        if (Refusal is not null)
+        Supervisor.Dispose();
+        base.Dispose();
+    }
+
+    async Task<ProgramState> ISupervisedProgram.InspectAsync(CancellationToken cancellationToken)
+    {
+        _adopted = await _slot.RunsWithAsync(Identify()) ? await ReadTableAsync(cancellationToken) : null;
+        return _adopted is null ? ProgramState.NeedsStart : ProgramState.Current;
+    }
+
+    async Task ISupervisedProgram.LaunchAsync(CancellationToken cancellationToken)
+    {
+        _adopted = null;
+        await _slot.StopAsync();
+        PrivateFile.CreateFolder(folder);
+        string file = Path.Combine(folder, "haproxy.cfg");
+        await File.WriteAllTextAsync(_map, "", cancellationToken);
+        await File.WriteAllTextAsync(file, Configuration(), cancellationToken);
+        await _record.EndAsync(cancellationToken);
+        await _slot.StartAsync([settings.Program, "-db", "-f", file], Identify());
+    }
+
+    Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => _slot.StopAsync();
+
+    Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => _slot.WaitForExitAsync(cancellationToken);
+
+    async Task ISupervisedProgram.OnRunningAsync(CancellationToken cancellationToken)
+    {
+        _record.Write(_slot.Pid);
+        LogOpen(settings.Listen.ToString());
+        if (_adopted is not null && raft is not null)
         {
-            throw new OperatorException(Refusal);
+            // Until then the state is older than HAProxy's table, and may have no servers at all.
+            await raft.WhenReadyAsync(cancellationToken);
         }
 
-        EdgeTable table = _process is { Exited.IsCompleted: false } && _table is not null
-            ? _table
-            : await AdoptAsync(cancellationToken) ?? await RestartAsync(cancellationToken);
+        using Trigger.Schedule changes = Trigger.OnChange(state, fleet => fleet).Start(Time, isRetry: false);
+        EdgeTable table = _adopted ?? EdgeTable.Empty;
+        while (true)
+        {
+            await changes.WaitAsync(cancellationToken);
+            table = await UpdateAsync(table, cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override Task ReconcileAsync(CancellationToken cancellationToken) =>
+        Refusal is null ? Supervisor.SuperviseAsync(cancellationToken) : throw new OperatorException(Refusal);
+
+    /// <inheritdoc/>
+    protected override Task ShutDownAsync() => _slot.ReleaseAsync();
+
+    private string Configuration() => EdgeConfiguration.Write(settings, Path.Combine(folder, "edge.sock"), _map);
+
+    private string Identify() => $"{settings.Program}\n{Configuration()}";
+
+    private async Task<EdgeTable> UpdateAsync(EdgeTable table, CancellationToken cancellationToken)
+    {
         EdgeTable next = table.Follow(state.View.Fleet);
         foreach (string command in table.CommandsTo(next, _map))
         {
-            _table = null;
-            string answer = await Socket.AskAsync(command, Stopping);
+            string answer = await Socket.AskAsync(command, cancellationToken);
             if (answer.Contains("No such", StringComparison.Ordinal) || answer.Contains("nvalid", StringComparison.Ordinal))
             {
                 throw new OperatorException($"HAProxy rejected '{command}': {answer}");
             }
         }
 
-        _table = next;
-    }
-
-    /// <inheritdoc/>
-    protected override Task ShutDownAsync() => dataPlane is null ? StopProcessAsync() : Task.CompletedTask;
-
-    private string Configuration() => EdgeConfiguration.Write(settings, Path.Combine(folder, "edge.sock"), _map);
-
-    private string Label() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{settings.Program}\n{Configuration()}")));
-
-    /// <returns>The table of a HAProxy that an earlier node has left with the same settings; <c>null</c> if there is none.</returns>
-    private async Task<EdgeTable?> AdoptAsync(CancellationToken cancellationToken)
-    {
-        if (dataPlane is null || _process is not null
-            || await dataPlane.DescribeAsync(DataPlaneClient.EdgeProxy) is not { IsRunning: true } running
-            || running.Label != Label() || await ReadTableAsync(cancellationToken) is not { } table)
-        {
-            return null;
-        }
-
-        Watch(ProxyProcess.Of(dataPlane, running.Pid, Stopping));
-        LogAdopted();
-
-        // Until then the state is older than HAProxy's table, and may have no servers at all.
-        await (raft?.WhenReadyAsync(cancellationToken) ?? Task.CompletedTask);
-        return _table = table;
+        return next;
     }
 
     private async Task<EdgeTable?> ReadTableAsync(CancellationToken cancellationToken)
@@ -107,69 +136,8 @@ internal sealed partial class EdgeSupervisor(
         }
     }
 
-    private async Task<EdgeTable> RestartAsync(CancellationToken cancellationToken)
-    {
-        await StopProcessAsync();
-        PrivateFile.CreateFolder(folder);
-        string file = Path.Combine(folder, "haproxy.cfg");
-        await File.WriteAllTextAsync(_map, "", cancellationToken);
-        await File.WriteAllTextAsync(file, Configuration(), cancellationToken);
-        await _record.EndAsync(cancellationToken);
-        string[] command = [settings.Program, "-db", "-f", file];
-        Watch(dataPlane is null
-            ? ProxyProcess.Of(await launcher.StartAsync("HAProxy", command))
-            : ProxyProcess.Of(dataPlane, await dataPlane.StartAsync(DataPlaneClient.EdgeProxy, command, Label()), Stopping));
-        while (!await AnswersAsync(cancellationToken))
-        {
-            await Task.Delay(Again, Time, cancellationToken);
-        }
-
-        LogOpen(settings.Listen.ToString());
-        return _table = EdgeTable.Empty;
-    }
-
-    private void Watch(ProxyProcess process)
-    {
-        _process = process;
-        _record.Write(process.Pid);
-        _ = WatchAsync(FailOnExitAsync(process), Stopping);
-    }
-
-    private async Task FailOnExitAsync(ProxyProcess process)
-    {
-        string lastLine = await process.Exited;
-        if (Volatile.Read(ref _process) == process)
-        {
-            throw new OperatorException($"HAProxy has exited: {lastLine}");
-        }
-    }
-
-    private async Task StopProcessAsync()
-    {
-        _table = null;
-        if (Interlocked.Exchange(ref _process, null) is { } process)
-        {
-            await process.StopAsync();
-        }
-    }
-
-    private async Task<bool> AnswersAsync(CancellationToken end)
-    {
-        try
-        {
-            return (await Socket.AskAsync("show info", end)).Length > 0;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
-    }
-
     [LoggerMessage(LogLevel.Information, "The edge proxy is listening on {Place}.")]
     private partial void LogOpen(string place);
-
-    [LoggerMessage(LogLevel.Information, "Adopted the running HAProxy.")]
-    private partial void LogAdopted();
 
     [LoggerMessage(LogLevel.Warning, "The running HAProxy does not answer; restarting it: {Reason}")]
     private partial void LogNotAdopted(string reason);

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
@@ -16,19 +15,18 @@ namespace NexaLoak.Orchestrator.Features.Relays;
 /// <param name="state">What the fleet wants.</param>
 /// <param name="time">Paces the starts.</param>
 /// <param name="logger">Takes what an operator may want to know.</param>
-internal sealed partial class ReverseRelaySupervisor(
+internal sealed class ReverseRelaySupervisor(
     string folder, IVpnEngine engine, ChildLauncher launcher, RelayReporter reporter, IRaft raft, FleetState state,
     TimeProvider time, ILogger<ReverseRelaySupervisor> logger)
     : Controller(time, logger)
 {
-    private const int TriesUntilTaken = 3;
-    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<Relay, (CancellationTokenSource End, Task Run)> _ends = [];
-    private readonly TunnelWatch _tunnels = new(time, logger);
+    private readonly Dictionary<Relay, (RelayEnd Process, CancellationTokenSource End, Task Run)> _ends = [];
+    private readonly ILogger _logger = logger;
 
     /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Relays);
+    protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Relays, HealthInterval);
 
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
@@ -44,8 +42,12 @@ internal sealed partial class ReverseRelaySupervisor(
         foreach (Relay relay in wanted.Where(relay => !_ends.Keys.Any(known => IsSame(relay, known))))
         {
             var end = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-            _ends.Add(relay, (end, WatchAsync(RunRelayAsync(relay, relay.Entry == self!.Name, end.Token), end.Token)));
+            var process = new RelayEnd(relay, relay.Entry == self!.Name, folder, engine, launcher, reporter, Time, _logger);
+            _ends.Add(relay, (process, end, WatchAsync(process.RunAsync(end.Token), end.Token)));
         }
+
+        RelayEnd? failing = _ends.Values.Select(one => one.Process).FirstOrDefault(process => process.Health.DegradedSince is not null);
+        Health.Report(failing is null ? null : new OperatorException($"{failing.Title} has repeated errors; see the earlier log lines."));
     }
 
     /// <inheritdoc/>
@@ -60,67 +62,10 @@ internal sealed partial class ReverseRelaySupervisor(
     {
         foreach (Relay relay in relays)
         {
-            _ends.Remove(relay, out (CancellationTokenSource End, Task Run) end);
+            _ends.Remove(relay, out (RelayEnd Process, CancellationTokenSource End, Task Run) end);
             await end.End.CancelAsync();
             await end.Run;
             end.End.Dispose();
         }
     }
-
-    private async Task RunRelayAsync(Relay relay, bool isEntry, CancellationToken end)
-    {
-        string name = Path.Combine(folder, $"relay-{relay.Number}-{(isEntry ? "entry" : "exit")}");
-        var record = new ChildRecord($"{name}.pid");
-        int taken = 0;
-        while (true)
-        {
-            try
-            {
-                PrivateFile.CreateFolder(folder);
-                await record.EndAsync(end);
-                if (isEntry && EntryPorts.FindTaken(relay) is { } port)
-                {
-                    // What ended a moment ago may have it still.
-                    if (++taken >= TriesUntilTaken)
-                    {
-                        reporter.Taken(relay, port);
-                    }
-
-                    await Task.Delay(Pause, Time, end);
-                    continue;
-                }
-
-                (IReadOnlyList<string> command, bool isXray) = await engine.FindAsync($"{name}.json", end);
-                RelayKeys keys = RelayKeys.Of(relay, isXray);
-                PrivateFile.Replace($"{name}.json", (isEntry ? RelayConfiguration.OfEntry(relay, keys, isXray) : RelayConfiguration.OfExit(relay, keys, isXray)).ToJsonString());
-                await using ChildProcess process = await launcher.StartAsync("The relay", command);
-                record.Write(process.Pid);
-                LogRunning(relay.Entry, relay.Exit);
-                if (isEntry)
-                {
-                    await _tunnels.RunAsync(relay, process, Health, end);
-                }
-
-                await process.Exited.WaitAsync(end);
-                throw new OperatorException(new ProgramOutcome(false, process.LastLines).LastLine);
-            }
-            catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
-            {
-                LogEnded(relay.Entry, relay.Exit, error.Message);
-                reporter.Failed(relay, error.Message);
-            }
-            finally
-            {
-                File.Delete($"{name}.json");
-            }
-
-            await Task.Delay(Pause, Time, end);
-        }
-    }
-
-    [LoggerMessage(LogLevel.Information, "The relay from {Entry} to {Exit} is running.")]
-    private partial void LogRunning(string entry, string exit);
-
-    [LoggerMessage(LogLevel.Error, "The relay from {Entry} to {Exit} is not running: {Reason}")]
-    private partial void LogEnded(string entry, string exit, string reason);
 }

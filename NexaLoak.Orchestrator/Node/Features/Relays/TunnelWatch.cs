@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet.Relays;
-using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Relays;
 
@@ -16,16 +15,16 @@ internal sealed partial class TunnelWatch(TimeProvider time, ILogger logger)
     private const uint MaxSilenceMs = 3_000;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns when the engine has exited. Failures go to <paramref name="health"/>, and the first also to the log.</summary>
-    public async Task RunAsync(Relay relay, ChildProcess engine, ControllerHealth health, CancellationToken cancellationToken)
+    /// <summary>Runs until it is cancelled. Failures go to <paramref name="health"/>, and the first also to the log.</summary>
+    public async Task RunAsync(Relay relay, int enginePid, ControllerHealth health, CancellationToken cancellationToken)
     {
         bool hasFailed = false;
-        while (!engine.Exited.IsCompleted)
+        while (true)
         {
             try
             {
                 HashSet<ulong> lost = [.. TcpTable.Read(relay.JoinPort).Where(IsLost).Select(tunnel => tunnel.Inode)];
-                if (lost.Count > 0 && EngineSockets.Break(engine.Pid, lost) > 0)
+                if (lost.Count > 0 && EngineSockets.Break(enginePid, lost) > 0)
                 {
                     LogClosed(relay.Exit);
                 }

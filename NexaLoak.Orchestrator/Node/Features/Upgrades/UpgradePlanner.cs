@@ -55,12 +55,14 @@ internal static class UpgradePlanner
         && !replaced.IsSettled(node)
         && nowUnixMs - replaced.TurnUnixMs < StagedChange.Limit.TotalMilliseconds + RollbackMs;
 
-    // A server that does not serve would keep a bad package, so it comes after those that can test it.
+    // A server that does not serve would keep a bad package, so it comes after those that can test it. So does an overloaded one.
     private static StepRollout? Advance(FleetData fleet, Rollout rollout, ulong leader, bool isOverdue)
     {
         FleetNode? next = fleet
             .Nodes.Values.Where(node => !rollout.IsSettled(node) && fleet.Server(node).IsConnected)
-            .MinBy(node => (StagedChange.Rank(fleet, node), node.RaftId == leader, fleet.Membership.Votes(node)));
+            .MinBy(node =>
+                (StagedChange.Rank(fleet, node), fleet.Server(node).IsOverloaded, node.RaftId == leader, fleet.Membership.Votes(node))
+            );
         List<string> missing = [.. ReplacedServers.Remaining(fleet).Where(node => !rollout.IsSettled(node)).Select(node => node.Name)];
         return next is not null ? new StepRollout { Next = next.Name }
             : missing.Count == 0 ? new StepRollout { Done = true }

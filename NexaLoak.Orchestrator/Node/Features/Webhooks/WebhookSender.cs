@@ -18,6 +18,7 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
         {
             AllowAutoRedirect = false,
             UseCookies = false,
+            ConnectCallback = OutgoingSocket.OpenAsync,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),
         }
     )

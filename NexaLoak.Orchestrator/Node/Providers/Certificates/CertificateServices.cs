@@ -10,7 +10,7 @@ internal static class CertificateServices
     /// <summary>Registers them.</summary>
     public static IServiceCollection AddCertificateAuthorities(this IServiceCollection services) => services.AddSingleton<ICertificateAuthority>(all =>
     {
-        var http = new HttpClient { Timeout = Patience };
+        var http = new HttpClient(new SocketsHttpHandler { ConnectCallback = OutgoingSocket.OpenAsync }) { Timeout = Patience };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("nexaloak");
         return new AcmeClient(http, all.GetRequiredService<TimeProvider>());
     });

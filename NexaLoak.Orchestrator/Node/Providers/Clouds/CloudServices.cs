@@ -11,7 +11,11 @@ internal static class CloudServices
     /// <summary>Registers them.</summary>
     public static IServiceCollection AddClouds(this IServiceCollection services)
     {
-        var http = new HttpClient(new SocketsHttpHandler { UseProxy = false, UseCookies = false, AllowAutoRedirect = false }) { Timeout = Timeout.InfiniteTimeSpan };
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false, UseCookies = false, AllowAutoRedirect = false, ConnectCallback = OutgoingSocket.OpenAsync,
+        };
+        var http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan };
         http.DefaultRequestHeaders.UserAgent.ParseAdd(OutgoingHttp.UserAgent);
         return services
             .AddSingleton<ICloudReader>(new HetznerReader(http))

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
 namespace NexaLoak.Orchestrator.Api;
 
 /// <summary>Room on the disk of the node's data folder. A write that fails stops the node for good, so it complains before.</summary>
@@ -15,6 +17,9 @@ internal sealed class DataDisk(string folder, Func<long> readFreeBytes)
 
     /// <summary>The same once the node may stop at any moment; <c>null</c> before.</summary>
     public string? Danger => Judge(FullBytes);
+
+    /// <summary>Whether writes are likely to fail already.</summary>
+    public bool IsFull => Judge((long)FullDisks.LimitMib << 20) is not null;
 
     /// <summary>How much room is left.</summary>
     public long ReadFreeBytes() => readFreeBytes();

@@ -18,7 +18,12 @@ internal sealed class StatusClient : IDisposable
     /// <param name="token">A token for nodes that don't tell everybody.</param>
     public StatusClient(TimeSpan timeout, string? socket = null, string? token = null)
     {
-        SocketsHttpHandler handler = socket is null ? new SocketsHttpHandler { UseProxy = false, ConnectTimeout = timeout, ActivityHeadersPropagator = null } : LocalSocket.HandlerFor(socket);
+        SocketsHttpHandler handler = socket is null
+            ? new SocketsHttpHandler
+            {
+                UseProxy = false, ConnectTimeout = timeout, ActivityHeadersPropagator = null, ConnectCallback = OutgoingSocket.OpenAsync,
+            }
+            : LocalSocket.HandlerFor(socket);
         _http = new HttpClient(handler) { Timeout = timeout };
         _http.DefaultRequestHeaders.Authorization = token is null ? null : new AuthenticationHeaderValue("Bearer", token);
     }

@@ -108,6 +108,7 @@ internal sealed class StatusReader(
             IsFresh = status.IsReady,
             LeaderHeardUnixMs = status.SinceLeaderContact is { } silence ? Steady(now - (long)silence.TotalMilliseconds) : 0,
             Trouble = OwnTrouble(status),
+            IsDiskFull = disk.IsFull,
             Degraded = controllers.Degraded,
             Sightings = sightings.Newest,
             Vpn = vpn.Report,

@@ -11,7 +11,7 @@ namespace NexaLoak.Orchestrator.Processes;
 /// The kernel spares a program that has more rights than its parent by its file (capabilities, set-user-id), and nobody asks it for this where util-linux is not
 /// installed. <see cref="ChildRecord"/> is for those.
 /// </remarks>
-internal sealed class ChildLauncher : IDisposable
+internal sealed class ChildLauncher : IProgramRunner, IDisposable
 {
     // A session of its own keeps a Ctrl-C at the terminal from the children: this process ends them itself, in order.
     private static readonly string[] Guard = ["/usr/bin/setsid", "/usr/bin/setpriv", "--pdeathsig", "KILL", "--"];
@@ -48,6 +48,10 @@ internal sealed class ChildLauncher : IDisposable
         });
         return started.Task;
     }
+
+    /// <inheritdoc/>
+    public Task<ProgramOutcome> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
+        ProgramOutcome.OfAsync(this, command, cancellationToken);
 
     /// <summary>Ends the launching thread, and with it every child that still runs.</summary>
     public void Dispose()

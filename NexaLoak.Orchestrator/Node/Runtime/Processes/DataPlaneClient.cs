@@ -32,7 +32,7 @@ internal sealed class DataPlaneClient(string path)
     public string Trouble =>
         _hasTimedOut
             ? $"{Unit} does not answer, so the node can neither restart the engine nor disconnect users. "
-                + $"If that lasts for another minute, run 'systemctl restart {Unit}', which closes all connections. "
+                + $"If systemd does not restart it within two minutes, run 'systemctl restart {Unit}', which closes all connections. "
                 + "If it keeps failing after an upgrade, run 'nexaloak upgrade' with the previous package, "
                 + "or with a corrected one once new features are active."
             : "";

@@ -18,8 +18,9 @@ internal static class ControllerFindings
             select (server.Key, controller.Key, controller.Value),
         ];
 
-    /// <summary>One finding for each server that has any, and one for each engine that keeps failing.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) => FailingEngines(fleet, view).Concat(Retries(fleet, view));
+    /// <summary>One finding for each server that has any, and one for each program that keeps failing.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
+        [.. FailingEngines(fleet, view), .. FailingPrograms(fleet, view), .. Retries(fleet, view)];
 
     private static bool IsLive(FleetData fleet, NodeView view, string server) =>
         server == view.Name || fleet.FindServer(server) is not { CrashedSince: not null };
@@ -38,9 +39,37 @@ internal static class ControllerFindings
                 : Wait.SeeLog(controller.Server)
         );
 
+    // These are also degraded by a single failed start, as after a reboot.
+    private static IEnumerable<Verdict> FailingPrograms(FleetData fleet, NodeView view) =>
+        from controller in Degraded(fleet, view)
+        let problem = ProgramProblem(controller.Controller, controller.Server)
+        where problem is not null && IsLive(fleet, view, controller.Server)
+        select new Wait(
+            problem,
+            controller.SinceUnixMs,
+            Message.Of(
+                "program_restarted",
+                $"It does not start, or has crashed repeatedly. The node restarts it, but connections fail meanwhile."
+            ),
+            PersistentAfterMs,
+            Wait.SeeLog(controller.Server)
+        )
+        {
+            OverdueProblem = problem,
+        }.At(view.NowUnixMs);
+
+    private static Message? ProgramProblem(string controller, string server) =>
+        controller switch
+        {
+            "SiteSupervisor" => Message.Of("site_fails", $"The site of {server:server} is failing"),
+            "EdgeSupervisor" => Message.Of("edge_fails", $"The edge proxy of {server:server} is failing"),
+            _ => null,
+        };
+
     private static IEnumerable<Verdict> Retries(FleetData fleet, NodeView view) =>
         from controller in Degraded(fleet, view)
-        where controller.Controller != EngineSupervisor && IsLive(fleet, view, controller.Server)
+        where controller.Controller != EngineSupervisor && ProgramProblem(controller.Controller, controller.Server) is null
+        where IsLive(fleet, view, controller.Server)
         group controller by controller.Server into server
         let problem = Message.Of("server_degraded", $"{server.Key:server} is degraded")
         select new Wait(

@@ -35,6 +35,7 @@ internal static class ExitReview
             findings.AddRange(Service(fleet, view, own));
         }
 
+        findings = [.. FullDisks.Explain(fleet, view, findings)];
         Verdict verdict = findings.Count > 0
             ? findings.MaxBy(finding => finding.Level)!
             : new Verdict(

@@ -31,7 +31,7 @@ internal static class Findings
         // Unreadable secrets cause most other findings, whose own remedies would not help. Suspended DNS is only ever an effect.
         return
         [
-            .. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(AddressFindings.WithHint(fleet, found))
+            .. FullDisks.Explain(fleet, view, [.. Trouble(view), .. VpnFindings.Of(fleet, view), .. AddressFindings.WithHint(fleet, found)])
                 .OrderByDescending(finding => (finding.Level, finding.Problem.Code == "secrets_unreadable"))
                 .ThenBy(finding => finding.Problem.Code == "dns_suspended"),
         ];

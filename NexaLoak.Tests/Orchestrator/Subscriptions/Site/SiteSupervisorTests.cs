@@ -31,10 +31,11 @@ internal sealed class SiteSupervisorTests
 
         int pid = await PidAsync();
         using SiteSupervisor second = Node();
-        await second.PrepareAsync(default);
+        Task prepared = second.PrepareAsync(default);
+        await second.StartAsync(default);
+        await prepared;
         Assert.That(await PidAsync(), Is.EqualTo(pid));
 
-        await second.StartAsync(default);
         await ProgramRun.SignalAsync(pid, "KILL");
         await Eventually.HoldsAsync(async () => await PidAsync() is > 0 and var next && next != pid, "the site is restarted");
 
@@ -59,10 +60,11 @@ internal sealed class SiteSupervisorTests
         await host.ConfigureAsync(files.Merge("""{ "html": "home" }""").ToJsonString(), default);
         var time = new FastProbes();
         using var supervisor = new SiteSupervisor(files.Server, host, launcher, plane.Client, time, NullLogger<SiteSupervisor>.Instance);
-        await supervisor.PrepareAsync(default);
+        Task prepared = supervisor.PrepareAsync(default);
+        await supervisor.StartAsync(default);
+        await prepared;
         int pid = await PidAsync();
 
-        await supervisor.StartAsync(default);
         await Eventually.Holds(() => time.Probes >= 5, "the site answers probes");
         Assert.That(await PidAsync(), Is.EqualTo(pid));
 
@@ -70,8 +72,9 @@ internal sealed class SiteSupervisorTests
         await Eventually.HoldsAsync(
             async () =>
             {
-                time.Deadlines.Advance(TimeSpan.FromMinutes(1));
-                return await PidAsync() is > 0 and var next && next != pid;
+                int current = await PidAsync();
+                time.Deadlines.Advance(current == pid ? TimeSpan.FromMinutes(1) : TimeSpan.Zero);
+                return current > 0 && current != pid;
             },
             "the site is restarted"
         );

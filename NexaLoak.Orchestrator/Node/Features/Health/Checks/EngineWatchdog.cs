@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -33,6 +34,10 @@ internal sealed partial class EngineWatchdog(
     /// <summary>The engine's local socket, which closes every connection that it accepts.</summary>
     public UnixDomainSocketEndPoint Socket => new($"\0{CheckAccess.LivenessSocket(site.CheckUser())}");
 
+    /// <summary>Probes that socket.</summary>
+    public Func<EndPoint, HealthOptions, TimeProvider, CancellationToken, Task<ProbeResult>> Probe { private get; set; } =
+        ServiceProbe.AskAsync;
+
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(options.Interval);
 
@@ -40,12 +45,7 @@ internal sealed partial class EngineWatchdog(
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
         reporter.FileLimitError = sessions.Engine is { } engine ? OpenFilesCheck.Run(engine.Pid) : "";
-        Task<ProbeResult> probe = ServiceProbe.AskAsync(
-            Socket,
-            new HealthOptions { AnswerTimeout = options.RequestTimeout },
-            Time,
-            cancellationToken
-        );
+        Task<ProbeResult> probe = Probe(Socket, new HealthOptions { AnswerTimeout = options.RequestTimeout }, Time, cancellationToken);
         bool isStarved = await StallMeter.IsStarvedDuringAsync(probe, Time);
         ProbeResult result = await probe;
         bool isLate = result == ProbeResult.Silence && (isStarved || await load.MeasureAsync(cancellationToken));

@@ -112,6 +112,7 @@ internal sealed partial class CloudflareConnection : IDisposable
         {
             AllowAutoRedirect = false,
             UseCookies = false,
+            ConnectCallback = OutgoingSocket.OpenAsync,
             UseProxy = !options.BaseAddress.IsLoopback,
             AutomaticDecompression = DecompressionMethods.All,
             PooledConnectionLifetime = TimeSpan.FromMinutes(5),

@@ -54,7 +54,9 @@ internal sealed class OperatorClient : IDisposable
     /// <param name="patience">How long an answer may take; <c>null</c> for as long as most do.</param>
     public OperatorClient(Uri api, string token, TimeSpan? patience = null)
     {
-        (_http, _timeout) = Create(new SocketsHttpHandler { UseProxy = false, ActivityHeadersPropagator = null }, api, patience);
+        (_http, _timeout) = Create(
+            new SocketsHttpHandler { UseProxy = false, ActivityHeadersPropagator = null, ConnectCallback = OutgoingSocket.OpenAsync },
+            api, patience);
         _http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
     }
 

@@ -220,8 +220,7 @@ internal sealed partial class SubscriptionGate(
             return;
         }
 
-        using var other = new Socket(place.AddressFamily, SocketType.Stream, place is UnixDomainSocketEndPoint ? ProtocolType.Unspecified : ProtocolType.Tcp);
-        await other.ConnectAsync(place, cancellationToken);
+        using Socket other = await OutgoingSocket.ConnectAsync(place, cancellationToken);
         await other.SendAsync((byte[])[.. line.In(decoy.Version).Span, .. head.Span], cancellationToken);
         await Task.WhenAll(CopyAsync(visitor, other, cancellationToken), CopyAsync(other, visitor, cancellationToken));
     }

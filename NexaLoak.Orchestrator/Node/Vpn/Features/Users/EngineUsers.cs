@@ -12,7 +12,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>Changes and lists the users of an engine that runs.</summary>
-internal sealed class EngineUsers : IDisposable
+internal sealed class EngineUsers : IEngineUsers
 {
     public static readonly TimeSpan CallTimeout = TimeSpan.FromSeconds(5);
 
@@ -39,11 +39,7 @@ internal sealed class EngineUsers : IDisposable
         _client = new HandlerService.HandlerServiceClient(_channel);
     }
 
-    /// <summary>Makes one change. Making it twice does no harm.</summary>
-    /// <exception cref="RpcException">The engine does not answer, or can't do it.</exception>
-    public Task ApplyAsync(UserChange change, CancellationToken cancellationToken) => ApplyAsync(change, CallTimeout, cancellationToken);
-
-    /// <summary>The same with another timeout.</summary>
+    /// <inheritdoc/>
     public async Task ApplyAsync(UserChange change, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Xray would list a Shadowsocks user twice, and a removal would leave one.

@@ -30,6 +30,9 @@ internal sealed partial class RunningUsers(
     private string _told = "";
     private volatile bool _listsOnline;
 
+    /// <summary>Connects to the engine's user API at a Unix socket.</summary>
+    public Func<EngineKind, string, IEngineUsers> Connect { private get; set; } = (kind, socket) => new EngineUsers(kind, socket);
+
     /// <summary>The users that the engine has; <c>null</c> after a failed update.</summary>
     public FleetUsers? Applied => _done;
 
@@ -191,7 +194,7 @@ internal sealed partial class RunningUsers(
 
     private async Task TellAsync(UserUpdate update, Func<FleetUsers>? latest, bool isProgress, CancellationToken stopping)
     {
-        using var engine = new EngineUsers(settings.EngineOf(_root), site.UsersSocket);
+        using IEngineUsers engine = Connect(settings.EngineOf(_root), site.UsersSocket);
         var parallel = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping };
         update.Rewind();
         while (update.TakeBatch() is [var first, ..] batch)
@@ -226,12 +229,12 @@ internal sealed partial class RunningUsers(
     }
 
     // A failed update restarts the engine, which would make all users of an overloaded one reconnect.
-    private async Task ApplyAsync(EngineUsers engine, UserChange change, CancellationToken cancellationToken)
+    private async Task ApplyAsync(IEngineUsers engine, UserChange change, CancellationToken cancellationToken)
     {
         long begun = time.GetTimestamp();
         try
         {
-            await engine.ApplyAsync(change, cancellationToken);
+            await engine.ApplyAsync(change, EngineUsers.CallTimeout, cancellationToken);
         }
         catch (RpcException) when (time.GetElapsedTime(begun) >= EngineUsers.CallTimeout / 2)
         {

@@ -274,6 +274,12 @@ internal sealed partial class VpnConfigController(
         VpnDocument document = fleet.DocumentOn(site.Node);
         try
         {
+            // After a rollback, users must not wait for another test of the stable revision.
+            if (wanted.IsSameRevision(_stable) && !wanted.IsOnTrial && await trial.GoBackAsync(stopping))
+            {
+                users.LookAnew();
+            }
+
             OperatorDocument parsed = OperatorDocument.Parse(document.Text, $"version {document.Version} of the VPN config");
             parsed = parsed with { Inputs = document.Inputs };
             IReadOnlyList<string> inside = await ChooseInsideAsync(parsed, wanted, fleet, stopping);

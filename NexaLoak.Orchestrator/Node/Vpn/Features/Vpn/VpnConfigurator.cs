@@ -23,7 +23,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 
 /// <summary>Makes the configuration of this server's service out of the fleet's document, and asks the engine what it thinks of it.</summary>
 internal sealed class VpnConfigurator(
-    VpnSettings settings, VpnSite site, ChildLauncher launcher, EngineShelf engines, CertificateFile certificate, TimeProvider time,
+    VpnSettings settings, VpnSite site, IProgramRunner launcher, EngineShelf engines, CertificateFile certificate, TimeProvider time,
     AdoptedConfiguration? adopted = null, IRevisionSecrets? secrets = null, AdminCertificate? admin = null)
 {
     private const int MostFileBytes = 64 << 10;
@@ -255,7 +255,7 @@ internal sealed class VpnConfigurator(
             }
 
             long begun = time.GetTimestamp();
-            ProgramOutcome outcome = await ProgramOutcome.OfAsync(launcher, engine.Test(file), cancellationToken);
+            ProgramOutcome outcome = await launcher.RunAsync(engine.Test(file), cancellationToken);
             StartupTime = TimeSpan.FromTicks(Math.Min(2 * time.GetElapsedTime(begun).Ticks, MaxStartupTime.Ticks));
             string[] warnings = [.. EngineWarnings.In(outcome.Lines).Select(warning => UserLists.HideSecrets(warning, file))];
             return outcome.IsSuccess ? (engine.Name, warnings) : throw OperatorException.Invalid(

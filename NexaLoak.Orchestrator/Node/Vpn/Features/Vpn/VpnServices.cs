@@ -20,6 +20,7 @@ internal static class VpnServices
         services.AddSingleton(settings)
             .AddSingleton(site)
             .AddSingleton<ChildLauncher>()
+            .AddSingleton<IProgramRunner>(all => all.GetRequiredService<ChildLauncher>())
             .AddSingleton<DataPlaneLocator>()
             .AddSingleton<DataPlaneHandover>()
             .AddSingleton<AdoptedConfiguration>()
@@ -51,8 +52,8 @@ internal static class VpnServices
             .AddController<EngineSupervisor>()
             .AddController<VpnConfigController>()
             .AddController<LocalKeyReporter>()
-            .AddSingleton<StepChecks>()
-            .AddSingleton<InboundConnections>()
+            .AddSingleton<IStepChecks, StepChecks>()
+            .AddSingleton<IInboundConnections, InboundConnections>()
             .AddController<RestartDrain>()
             .AddController<VpnStepRunner>()
             .AddController<ServiceSteering>();

@@ -47,7 +47,7 @@ internal sealed class AdminProxy : IDisposable
     public AdminProxy(AdminSite admin, SiteSettings site)
     {
         (_admin, _domain) = (admin, site.Domain);
-        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout };
+        var handler = new SocketsHttpHandler { ConnectTimeout = ConnectTimeout, ConnectCallback = OutgoingSocket.OpenAsync };
 
         // An operator's own certificate may have no public CA.
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, errors) =>

@@ -30,7 +30,12 @@ internal sealed partial class SiteRequests(SiteSettings settings, AdminProxy adm
     );
     private readonly HttpMessageInvoker _page = ReverseProxy.Client(LocalSocket.HandlerFor(settings.PageSocket));
     private readonly HttpMessageInvoker _decoy = ReverseProxy.Client(
-        new SocketsHttpHandler { MaxConnectionsPerServer = MaxDecoyConnections, PooledConnectionLifetime = TimeSpan.FromMinutes(5) }
+        new SocketsHttpHandler
+        {
+            MaxConnectionsPerServer = MaxDecoyConnections,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+            ConnectCallback = OutgoingSocket.OpenAsync,
+        }
     );
 
     private long _loggedAt;

@@ -1,8 +1,4 @@
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
-using System.Threading.Channels;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -28,23 +24,34 @@ internal sealed partial class SiteSupervisor(
     DataPlaneClient? dataPlane,
     TimeProvider time,
     ILogger<SiteSupervisor> logger
-) : Controller(time, logger)
+) : Controller(time, logger), ISupervisedProgram
 {
-    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
+    private const string Title = "The site";
+
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(35);
     private static readonly TimeSpan CertificateTimeout = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(10);
 
+    private readonly ILogger _logger = logger;
     private readonly DateTime _programVersion = File.GetLastWriteTimeUtc(ThisProgram.Command[^1]);
-    private readonly SemaphoreSlim _gate = new(1);
-    private readonly CancellationTokenSource _watching = new();
-    private readonly Channel<bool> _changed = Channel.CreateBounded<bool>(1);
-    private volatile SiteProcess? _process;
-    private volatile string _httpSocket = "";
-    private bool _hasLookedForLeftover;
+    private readonly ProcessSlot _slot = new(Title, launcher, dataPlane, DataPlaneClient.Site);
+    private SiteSettings? _wanted;
+
+    Func<CancellationToken, Task> ISupervisedProgram.Probe => ProbeAsync;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
+
+    private ProcessSupervisor Supervisor =>
+        LazyInitializer.EnsureInitialized(ref field, () => new ProcessSupervisor(Title, this, Health, Time, _logger));
+
+    /// <inheritdoc/>
+    public override void Dispose()
+    {
+        Supervisor.Dispose();
+        base.Dispose();
+    }
 
     /// <summary>
     /// Restarts the site before the engine starts: Xray measures its target then.
@@ -54,187 +61,81 @@ internal sealed partial class SiteSupervisor(
     {
         try
         {
-            await ApplyAsync(restarts: true, cancellationToken);
+            await Supervisor
+                .Request(isRestart: Supervisor.RunTime > StableAfter)
+                .Handled.Task.WaitAsync(StartTimeout, Time, cancellationToken);
         }
-        catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException or JsonException)
+        catch (TimeoutException)
         {
-            LogNotStarted(error.Message);
-        }
-
-        _changed.Writer.TryWrite(true);
-    }
-
-    /// <inheritdoc/>
-    public override void Dispose()
-    {
-        _gate.Dispose();
-        _watching.Dispose();
-        base.Dispose();
-    }
-
-    /// <inheritdoc/>
-    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
-    {
-        _changed.Reader.TryRead(out _);
-        SiteProcess? process = await ApplyAsync(restarts: false, cancellationToken);
-        using var round = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        Task changed = _changed.Reader.WaitToReadAsync(round.Token).AsTask();
-        Task? hang = process is null ? null : SiteLiveness.WaitForHangAsync(_httpSocket, Time, round.Token);
-        await Task.WhenAny(changed, process?.Exited ?? changed, hang ?? changed);
-        await round.CancelAsync();
-        cancellationToken.ThrowIfCancellationRequested();
-        if (process is { Exited.IsCompleted: true } && ReferenceEquals(process, _process))
-        {
-            string reason = await process.Exited;
-            if (!IsStable(process))
-            {
-                throw new OperatorException($"The site has exited: {reason}");
-            }
-
-            LogExited(reason);
-        }
-        else if (hang is { IsCompleted: true, IsCanceled: false })
-        {
-            await hang;
-            LogHung();
-            await ApplyAsync(restarts: true, cancellationToken);
+            LogLate();
         }
     }
 
-    /// <inheritdoc/>
-    protected override async Task ShutDownAsync()
+    async Task<ProgramState> ISupervisedProgram.InspectAsync(CancellationToken cancellationToken)
     {
-        await _watching.CancelAsync();
-        if (dataPlane is null)
-        {
-            await StopProcessAsync();
-        }
+        _wanted = File.Exists(host.File) ? SiteSettings.In(UserLists.ReadFile(host.File)) : null;
+        return _wanted is null ? ProgramState.Unwanted
+            : await _slot.RunsWithAsync(Identify(_wanted)) ? ProgramState.Current
+            : ProgramState.NeedsStart;
     }
 
-    private bool IsStable(SiteProcess process) => Time.GetElapsedTime(process.StartedAt) > StableAfter;
-
-    private async Task<SiteProcess?> ApplyAsync(bool restarts, CancellationToken cancellationToken)
+    async Task ISupervisedProgram.LaunchAsync(CancellationToken cancellationToken)
     {
-        await _gate.WaitAsync(cancellationToken);
-        try
-        {
-            await AdoptAsync();
-            SiteSettings? wanted = File.Exists(host.File) ? SiteSettings.In(UserLists.ReadFile(host.File)) : null;
-            if (wanted is null)
-            {
-                await StopProcessAsync();
-                return null;
-            }
-
-            _httpSocket = wanted.HttpSocket;
-            string label = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{_programVersion.Ticks} {wanted.ToJson()}")));
-            if (_process is not { Exited.IsCompleted: false } running || running.Label != label || (restarts && IsStable(running)))
-            {
-                await StartProcessAsync(wanted, label, cancellationToken);
-            }
-
-            return _process;
-        }
-        finally
-        {
-            _gate.Release();
-        }
-    }
-
-    private async Task AdoptAsync()
-    {
-        if (!_hasLookedForLeftover && dataPlane is not null && await dataPlane.DescribeAsync(DataPlaneClient.Site) is { Pid: > 0 } left)
-        {
-            _process = SiteProcess.Of(dataPlane, left.IsRunning ? left.Label : "", Time.GetTimestamp(), _watching.Token);
-        }
-
-        _hasLookedForLeftover = true;
-    }
-
-    private async Task StartProcessAsync(SiteSettings settings, string label, CancellationToken cancellationToken)
-    {
-        // After a reboot the node is still restoring the file.
-        if (!await WaitAsync(() => settings.CertificateFiles().All(File.Exists), CertificateTimeout, cancellationToken))
-        {
-            throw new OperatorException("The site cannot start until this server has the domain's certificate.");
-        }
-
+        SiteSettings settings = _wanted!;
+        await WaitForCertificateAsync(settings, cancellationToken);
         string file = Path.Combine(server.RuntimeDirectory, "site.json");
         PrivateFile.CreateFolder(server.RuntimeDirectory);
         PrivateFile.Replace(file, settings.ToJson());
-        await StopProcessAsync();
-        SiteProcess process = await LaunchAsync([.. ThisProgram.Command, "site", file], label);
-        _process = process;
-        if (!await WaitAsync(() => process.Exited.IsCompleted || Accepts(settings.HttpSocket), StartTimeout, cancellationToken))
-        {
-            await StopProcessAsync();
-            throw new OperatorException($"The site did not start within {StartTimeout.TotalSeconds:0} s. Check the server's load.");
-        }
-
-        if (process.Exited.IsCompleted)
-        {
-            throw new OperatorException($"The site has exited: {await process.Exited}");
-        }
-
-        LogStarted();
+        await _slot.StartAsync([.. ThisProgram.Command, "site", file], Identify(settings), LogOutput);
     }
 
-    private async Task<SiteProcess> LaunchAsync(string[] command, string label)
+    Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => _slot.StopAsync();
+
+    Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => _slot.WaitForExitAsync(cancellationToken);
+
+    Task ISupervisedProgram.OnRunningAsync(CancellationToken cancellationToken)
     {
-        if (dataPlane is not null)
-        {
-            await dataPlane.StartAsync(DataPlaneClient.Site, command, label);
-            return SiteProcess.Of(dataPlane, label, Time.GetTimestamp(), _watching.Token);
-        }
-
-        ChildProcess child = await launcher.StartAsync("The site", command);
-        child.Said += LogOutput;
-        return SiteProcess.Of(child, label, Time.GetTimestamp());
+        LogRunning();
+        return Task.CompletedTask;
     }
 
-    private Task StopProcessAsync() => Interlocked.Exchange(ref _process, null)?.StopAsync() ?? Task.CompletedTask;
+    /// <inheritdoc/>
+    protected override Task ReconcileAsync(CancellationToken cancellationToken) => Supervisor.SuperviseAsync(cancellationToken);
 
-    private async Task<bool> WaitAsync(Func<bool> holds, TimeSpan timeout, CancellationToken cancellationToken)
+    /// <inheritdoc/>
+    protected override Task ShutDownAsync() => _slot.ReleaseAsync();
+
+    private string Identify(SiteSettings settings) => $"{_programVersion.Ticks} {settings.ToJson()}";
+
+    // After a reboot the node is still restoring the file.
+    private async Task WaitForCertificateAsync(SiteSettings settings, CancellationToken cancellationToken)
     {
         long begun = Time.GetTimestamp();
-        while (!holds())
+        while (!settings.CertificateFiles().All(File.Exists))
         {
-            if (Time.GetElapsedTime(begun) > timeout)
+            if (Time.GetElapsedTime(begun) > CertificateTimeout)
             {
-                return false;
+                throw new OperatorException("It cannot start until this server has the domain's certificate.");
             }
 
             await Task.Delay(PollInterval, Time, cancellationToken);
         }
-
-        return true;
     }
 
-    private static bool Accepts(string path)
+    // A working site closes a connection without a request.
+    private async Task ProbeAsync(CancellationToken cancellationToken)
     {
         using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            socket.Connect(new UnixDomainSocketEndPoint(path));
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint(_wanted!.HttpSocket), cancellationToken);
+        socket.Shutdown(SocketShutdown.Send);
+        await socket.ReceiveAsync(new byte[1], cancellationToken);
     }
 
     [LoggerMessage(LogLevel.Information, "The site is running.")]
-    private partial void LogStarted();
+    private partial void LogRunning();
 
-    [LoggerMessage(LogLevel.Error, "The engine starts without the site: {Reason}")]
-    private partial void LogNotStarted(string reason);
-
-    [LoggerMessage(LogLevel.Warning, "The site has exited; restarting it: {Reason}")]
-    private partial void LogExited(string reason);
-
-    [LoggerMessage(LogLevel.Warning, "The site does not answer; restarting it.")]
-    private partial void LogHung();
+    [LoggerMessage(LogLevel.Error, "The engine starts without the site, which is not ready yet.")]
+    private partial void LogLate();
 
     [LoggerMessage(LogLevel.Warning, "The site: {Line}")]
     private partial void LogOutput(string line);

@@ -64,41 +64,15 @@ internal sealed partial class TargetRelay(SharedPort shared, TimeProvider time, 
     {
         try
         {
-            // Some servers have an IPv6 route that leads nowhere.
-            var untried = new Queue<IPAddress>((await LookUpAsync()).OrderBy(address => address.AddressFamily));
-            while (untried.TryDequeue(out IPAddress? address))
-            {
-                try
-                {
-                    return await ConnectAsync(address);
-                }
-                catch (Exception error) when (untried.Count > 0 && error is SocketException or OperationCanceledException)
-                {
-                    // The error of the last address is reported.
-                }
-            }
+            // Some servers have an IPv6 route that leads nowhere, which would delay every handshake.
+            IEnumerable<IPAddress> addresses = (await LookUpAsync()).OrderBy(address => address.AddressFamily);
+            using var timeout = new CancellationTokenSource(ConnectTimeout, time);
+            return await OutgoingSocket.ConnectAsync(addresses, shared.Port, timeout.Token);
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
             LogAtIntervals(error);
-        }
-
-        return null;
-    }
-
-    private async Task<Socket> ConnectAsync(IPAddress address)
-    {
-        using var timeout = new CancellationTokenSource(ConnectTimeout, time);
-        var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
-        try
-        {
-            await socket.ConnectAsync(address, shared.Port, timeout.Token);
-            return socket;
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
+            return null;
         }
     }
 

@@ -11,7 +11,7 @@ internal static partial class EngineFinder
 
     /// <summary>Asks the program that the settings mean. It is asked each time, since an update may have put another version in its place.</summary>
     /// <exception cref="OperatorException">There is none, or it can't be used.</exception>
-    public static async Task<Engine> FindAsync(VpnSettings settings, ChildLauncher launcher, CancellationToken cancellationToken)
+    public static async Task<Engine> FindAsync(VpnSettings settings, IProgramRunner launcher, CancellationToken cancellationToken)
     {
         string program = settings.Program ?? OnPath(settings);
         Engine engine = await AskAsync(program, launcher, cancellationToken)
@@ -23,13 +23,13 @@ internal static partial class EngineFinder
 
     /// <summary>Asks a program what it is; <c>null</c> if it does not answer as an engine.</summary>
     /// <exception cref="OperatorException">It can't be started, or does not end.</exception>
-    public static async Task<Engine?> AskAsync(string program, ChildLauncher launcher, CancellationToken cancellationToken)
+    public static async Task<Engine?> AskAsync(string program, IProgramRunner launcher, CancellationToken cancellationToken)
     {
         // V2Ray 4 would start to serve if it were asked by "version", the only way that V2Ray 5 knows.
-        ProgramOutcome answer = await ProgramOutcome.OfAsync(launcher, [program, "-version"], cancellationToken);
+        ProgramOutcome answer = await launcher.RunAsync([program, "-version"], cancellationToken);
         if (!answer.IsSuccess)
         {
-            answer = await ProgramOutcome.OfAsync(launcher, [program, "version"], cancellationToken);
+            answer = await launcher.RunAsync([program, "version"], cancellationToken);
         }
 
         // Go's runtime reports this before the engine's own code runs.

@@ -37,7 +37,15 @@ internal sealed partial class EngineRelease : IDisposable
         }
 
         (_kind, _site, _isOnThisMachine) = (kind, url.AbsoluteUri.TrimEnd('/'), url.IsLoopback);
-        _http = new HttpClient(handler ?? new SocketsHttpHandler { UseProxy = !url.IsLoopback, ActivityHeadersPropagator = null })
+        _http = new HttpClient(
+            handler
+                ?? new SocketsHttpHandler
+                {
+                    UseProxy = !url.IsLoopback,
+                    ActivityHeadersPropagator = null,
+                    ConnectCallback = OutgoingSocket.OpenAsync,
+                }
+        )
         {
             Timeout = TimeSpan.FromSeconds(30),
         };

@@ -10,7 +10,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 /// <summary>
 /// Chooses the engine by which this server's service runs. The node keeps a copy of each version that it has run by, so that an update of the program changes nothing until the fleet has tried it.
 /// </summary>
-internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLauncher launcher, FleetState state) : IVpnEngine
+internal sealed class EngineShelf(VpnSettings settings, VpnSite site, IProgramRunner launcher, FleetState state) : IVpnEngine
 {
     /// <summary>The name of its directory in the data directory.</summary>
     public const string Folder = "engines";
@@ -79,8 +79,8 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
         (Engine? found, FleetEngine fleet, string wanted) = (_installed, state.View.Fleet.Engine, Wanted());
         Engine?[] choices =
         [
-            _unpacked.Find(wanted), found?.Name == wanted ? found : Stored(wanted), _unpacked.Find(Last()), found,
-            Stored(fleet.Name), Stored(Last()), Stored(fleet.Requested),
+            _unpacked.Find(wanted), found?.Name == wanted ? found : Stored(wanted), _unpacked.Find(Last()),
+            Stored(fleet.Name), found, Stored(Last()), Stored(fleet.Requested),
         ];
         return choices.FirstOrDefault(engine => engine?.Kind == kind)
             ?? throw new OperatorException(Distributed() is { Length: > 0 } name
@@ -103,6 +103,7 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
         Engine engine = await ChooseAsync(settings.EngineOf(configuration), cancellationToken);
         if (site.EngineFolder.Length > 0 && settings.Run is VpnRun.Child)
         {
+            engine = IsChanging ? engine : WithoutTrial(engine);
             Keep(engine);
         }
 
@@ -132,6 +133,13 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
 
         return wanted.Length > 0 ? wanted : Last();
     }
+
+    // A restart for another reason, such as a crash, must not bring in a version that has had no trial.
+    private Engine WithoutTrial(Engine chosen) =>
+        state.View.Fleet.Engine.Name is { Length: > 0 } stable && chosen.Name != stable && chosen.Name != _detour?.Instead
+            && Stored(Last()) is { } last && last.Kind == chosen.Kind && last.Name != chosen.Name && FailureOf(last.Name) is null
+            ? last
+            : chosen;
 
     private string Distributed() =>
         site.EngineFolder.Length > 0 && state.View.Fleet.Engine is var engine && engine.Distributes(engine.Latest) ? engine.Latest : "";

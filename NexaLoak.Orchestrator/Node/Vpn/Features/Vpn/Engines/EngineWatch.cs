@@ -18,6 +18,7 @@ internal sealed partial class EngineWatch(
     private static readonly TimeSpan Probation = TimeSpan.FromSeconds(5);
 
     private DateTime _seen;
+    private string? _lastStable;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval);
@@ -37,6 +38,7 @@ internal sealed partial class EngineWatch(
             return;
         }
 
+        _lastStable = running.Name == fleet.Engine.Name ? running.Name : _lastStable;
         shelf.ForgetFailureUnless(fleet.EngineOn(site.Node));
 
         // To ask a program for its version costs as much as to start it, so only one that has changed is asked.
@@ -57,7 +59,6 @@ internal sealed partial class EngineWatch(
             && await shelf.ChooseAsync(running.Kind, cancellationToken) is var next && next.Name != running.Name)
         {
             // Another kind needs another config, which VpnConfigController makes.
-            shelf.IsChanging = true;
             try
             {
                 await ChangeAsync(running, next, installed?.Name, cancellationToken);
@@ -71,10 +72,28 @@ internal sealed partial class EngineWatch(
 
     private async Task ChangeAsync(Engine last, Engine next, string? installed, CancellationToken stopping)
     {
+        if (next.Name == _lastStable && next.Name == state.View.Fleet.Engine.Name)
+        {
+            // A rollback has no trial, because one crash would bring the rejected version back.
+            if (!service.IsRestarting && shelf.Running?.Name != next.Name)
+            {
+                service.Restart();
+            }
+
+            return;
+        }
+
         string why;
         try
         {
             await configurator.TestAsync(EngineConfiguration.In(host.File), stopping);
+            if ((await shelf.ChooseAsync(last.Kind, stopping)).Name != next.Name || shelf.Running?.Name == next.Name)
+            {
+                // During the test, the fleet has changed its choice, or another restart has made the change.
+                return;
+            }
+
+            shelf.IsChanging = true;
             if (await service.TryOutAsync(configurator.StartupTime + Probation, stopping) is not { } end)
             {
                 LogChanged(next.Name);

@@ -15,7 +15,7 @@ internal sealed partial class InboundConnections(
     OpenSessions sessions,
     TimeProvider time,
     ILogger<InboundConnections> logger
-)
+) : IInboundConnections
 {
     private const string Established = "01";
 
@@ -23,7 +23,7 @@ internal sealed partial class InboundConnections(
     private static readonly TimeSpan MinAge = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Whether a connection stays open for a few seconds, or users keep making short ones. A yes takes a while.</summary>
+    /// <inheritdoc/>
     public async Task<bool> AnyAsync(CancellationToken cancellationToken)
     {
         Func<int, bool> isInbound = ReadPorts();

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -7,11 +8,13 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
 /// <summary>
 /// Drains this server before a planned restart of its engine. As a controller it ends every such drain that no caller holds, including
-/// one from before the node was restarted.
+/// one from before the node was restarted, but not while the engine is starting.
 /// </summary>
 internal sealed partial class RestartDrain(
     VpnSite site,
-    InboundConnections connections,
+    IInboundConnections connections,
+    EngineSupervisor engine,
+    IStepChecks port,
     FleetState state,
     FleetProposer proposer,
     TimeProvider time,
@@ -64,25 +67,26 @@ internal sealed partial class RestartDrain(
         // An overloaded server has users, even if none of their connections lasts.
         async Task<bool> IsOverloadedAsync() =>
             Overload.IsReported(state.View.Fleet, site.Node)
-            && !await state.WaitAsync(fleet => !Overload.IsReported(fleet, site.Node), Interval, cancellationToken);
+            && !await state.WaitAsync(fleet => !Overload.IsReported(fleet, site.Node), Interval, Time, cancellationToken);
     }
 
     /// <inheritdoc/>
-    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        if (Volatile.Read(ref _leases) == 0)
+        int run = engine.Runs;
+        if (IsReleased() && (!engine.IsStarting || await port.IsListeningAsync(cancellationToken)) && IsReleased())
         {
             proposer.TryForward(new Command { DrainForRestart = new DrainForRestart { IsOver = true } });
         }
 
-        return Task.CompletedTask;
+        bool IsReleased() => Volatile.Read(ref _leases) == 0 && !engine.IsRestarting && engine.Runs == run;
     }
 
     private async Task<bool> TryDrainAsync(CancellationToken cancellationToken) =>
         state.View.Fleet.FindServer(site.Node) is { IsDrained: true }
         || (
             proposer.TryForward(new Command { DrainForRestart = new DrainForRestart() })
-            && await state.WaitAsync(fleet => fleet.RestartDrains.Contains(site.Node), GrantTimeout, cancellationToken)
+            && await state.WaitAsync(fleet => fleet.RestartDrains.Contains(site.Node), GrantTimeout, Time, cancellationToken)
         );
 
     [LoggerMessage(LogLevel.Information, "Waiting up to {Seconds:0} s for connections to end before the VPN engine restarts.")]

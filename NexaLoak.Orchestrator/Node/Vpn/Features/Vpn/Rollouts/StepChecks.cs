@@ -25,12 +25,12 @@ internal sealed class StepChecks(
     TimeProvider time,
     IEndToEndCheck? endToEnd = null,
     IHeldLinkCheck? heldLinks = null
-)
+) : IStepChecks
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
-    /// <summary>Runs all checks once.</summary>
+    /// <inheritdoc/>
     public async Task<CheckResults> RunAsync(CancellationToken cancellationToken)
     {
         Task<CheckResults> work = CheckAllAsync(cancellationToken);
@@ -40,7 +40,7 @@ internal sealed class StepChecks(
         return results with { IsInconclusive = hasFailure && (isStarved || await load.MeasureAsync(cancellationToken)) };
     }
 
-    /// <summary>Whether <c>vpn.port</c> accepts a connection.</summary>
+    /// <inheritdoc/>
     public async Task<bool> IsListeningAsync(CancellationToken cancellationToken)
     {
         IPAddress address = site.ReachableAs(configurator.AddressIn(state.View.Fleet));

@@ -16,7 +16,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 /// </summary>
 internal sealed class VpnStepRunner(
     VpnSite site,
-    StepChecks checks,
+    IStepChecks checks,
     RestartDrain drain,
     ConfigurationTrial trial,
     VpnReporter reporter,
@@ -187,7 +187,7 @@ internal sealed class VpnStepRunner(
         while (IsIn(state.View.Fleet, number, from))
         {
             proposer.TryForward(new Command { ReportVpnStep = report });
-            await state.WaitAsync(fleet => !IsIn(fleet, number, from), Interval, cancellationToken);
+            await state.WaitAsync(fleet => !IsIn(fleet, number, from), Interval, Time, cancellationToken);
         }
     }
 

@@ -22,6 +22,10 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
     private readonly Dictionary<string, DataPlaneProgram> _programs = [];
     private readonly List<Task> _waits = [];
     private bool _isDone;
+    private volatile Task _request = Task.CompletedTask;
+
+    /// <summary>The request in progress, which holds up all others.</summary>
+    public Task CurrentRequest => _request;
 
     // An entry server has only HAProxy.
     private bool Serves =>
@@ -37,7 +41,9 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
             {
                 if (await AcceptAsync(listener, cancellationToken) is { } client)
                 {
-                    await ServeAsync(new NetworkStream(client, ownsSocket: true));
+                    // Requests also block synchronously, and the task must exist by then.
+                    _request = Task.Run(() => ServeAsync(new NetworkStream(client, ownsSocket: true)), CancellationToken.None);
+                    await _request;
                 }
                 else if (_programs.Values.All(program => program.Exited.IsCompleted))
                 {

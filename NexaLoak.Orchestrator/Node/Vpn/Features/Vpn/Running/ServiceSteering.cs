@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>Stops and starts this server's VPN service as operators say, from wherever they say it.</summary>
 internal sealed class ServiceSteering(
-    VpnSite site, EngineSupervisor keeper, RestartDrain drain, StepChecks checks, IRaft raft, FleetState state, TimeProvider time,
+    VpnSite site, EngineSupervisor keeper, RestartDrain drain, IRaft raft, FleetState state, TimeProvider time,
     ILogger<ServiceSteering> logger)
     : Controller(time, logger)
 {
@@ -38,25 +38,11 @@ internal sealed class ServiceSteering(
                 // One restart serves all requests that arrived during the drain.
                 own = state.View.Fleet.Services.GetValueOrDefault(site.Node, ServiceVerdict.None);
                 keeper.Hold(own.IsStopped);
-                await RestartAsync(own, cancellationToken);
+                keeper.ForgetCrashes();
+                keeper.Restart();
             }
 
             (_starts, _wasStopped) = (own.Starts, own.IsStopped);
-        }
-    }
-
-    // A drain lasts until the new engine listens, which takes a while with many users. The operator's next command ends the wait.
-    private async Task RestartAsync(ServiceVerdict asked, CancellationToken cancellationToken)
-    {
-        (int run, long begun) = (keeper.Runs, Time.GetTimestamp());
-        keeper.ForgetCrashes();
-        keeper.Restart();
-        while (Time.GetElapsedTime(begun) < EngineSupervisor.StartupTime
-            && state.View.Fleet is var fleet && fleet.RestartDrains.Contains(site.Node)
-            && fleet.Services.GetValueOrDefault(site.Node) is { IsStopped: false } own && own.Starts == asked.Starts
-            && (keeper.Runs == run || !await checks.IsListeningAsync(cancellationToken)))
-        {
-            await Task.Delay(Look, Time, cancellationToken);
         }
     }
 }

@@ -1,0 +1,116 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Health;
+using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Orchestrator.Vpn;
+using Raft.Core.Node;
+
+namespace NexaLoak.Tests.Simulation.Engines;
+
+/// <summary>One run of the leader n1, with every controller that can restart the engine.</summary>
+internal sealed class SimulatedNode : IAsyncDisposable
+{
+    private readonly CancellationTokenSource _stop = new();
+    private readonly Timeline _timeline;
+    private readonly ServiceProvider _services;
+    private readonly Task _run;
+
+    public SimulatedNode(Timeline timeline, Machine machine, FakeLog log)
+    {
+        _timeline = timeline;
+        var raft = new FakeRaft(log);
+        raft.Lead(term: 1);
+        raft.Alter(status => status with { IsReady = true });
+        var endpoints = new EngineEndpoints(timeline, machine);
+        IServiceCollection services = new ServiceCollection()
+            .AddLogging(logging => logging.AddProvider(timeline))
+            .AddSingleton(timeline)
+            .AddSingleton(machine)
+            .AddSingleton(endpoints)
+            .AddSingleton(log.State)
+            .AddSingleton(
+                new VpnSettings(443)
+                {
+                    Run = VpnRun.Child,
+                    Engine = EngineKind.Xray,
+                    Program = machine.Program,
+                }
+            )
+            .AddSingleton(SiteOf(machine))
+            .AddSingleton<TimeProvider>(timeline.Time)
+            .AddSingleton<IRaft>(raft)
+            .AddSingleton<IProgramRunner>(machine)
+            .AddSingleton<IStepChecks>(endpoints)
+            .AddSingleton<IInboundConnections>(endpoints)
+            .AddSingleton<IDomainCertificate, FakeCertificate>()
+            .AddSingleton<IServiceHost, EngineHost>()
+            .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())
+            .AddSingleton(new CheckOptions())
+            .AddSingleton<CertificateFile>()
+            .AddSingleton<ConfigurationTrial>()
+            .AddSingleton<EngineLoad>()
+            .AddSingleton<EngineShelf>()
+            .AddSingleton<FleetProposer>()
+            .AddSingleton<OpenSessions>()
+            .AddSingleton<RunningUsers>()
+            .AddSingleton<VpnConfigurator>()
+            .AddSingleton<VpnReporter>();
+        Type[] controllers = [.. EngineControllers, typeof(VpnRolloutController), typeof(EngineRollout), typeof(DocumentAnnouncer)];
+        Array.ForEach(controllers, type => services.AddSingleton(type));
+        _services = services.BuildServiceProvider();
+
+        Get<OpenSessions>().Follow(endpoints);
+        Get<RunningUsers>().Connect = (_, _) => endpoints;
+        Get<EngineWatchdog>().Probe = (_, options, _, token) => endpoints.CallAsync(options.AnswerTimeout, token);
+        ((EngineHost)Get<IServiceHost>()).Adopt();
+        _run = Task.WhenAll(controllers.Select(type => ((Controller)_services.GetRequiredService(type)).RunAsync(_stop.Token)));
+    }
+
+    /// <summary>The controllers that only this simulation runs.</summary>
+    public static Type[] EngineControllers =>
+        [
+            typeof(EngineSupervisor),
+            typeof(EngineWatchdog),
+            typeof(EngineWatch),
+            typeof(VpnConfigController),
+            typeof(VpnStepRunner),
+            typeof(RestartDrain),
+            typeof(ServiceSteering),
+        ];
+
+    public T Get<T>()
+        where T : notnull => _services.GetRequiredService<T>();
+
+    public async ValueTask DisposeAsync()
+    {
+        await _stop.CancelAsync();
+        for (TimeSpan deadline = _timeline.Now + TimeSpan.FromSeconds(30); !_run.IsCompleted && _timeline.Now < deadline; )
+        {
+            await _timeline.StepAsync();
+        }
+
+        _timeline.Require(_run is { IsCompleted: true, IsFaulted: false }, $"The node does not stop cleanly. {_run.Exception}");
+        await _services.DisposeAsync();
+        _stop.Dispose();
+    }
+
+    private static VpnSite SiteOf(Machine machine) =>
+        new("n1", IPAddress.Parse(FleetBuilder.Address(1)), machine.Folder, machine.Folder, [])
+        {
+            Machine = () => [],
+            UsersSocket = Path.Combine(machine.Folder, "users.sock"),
+            EngineFolder = Path.Combine(machine.Folder, EngineShelf.Folder),
+        };
+}
