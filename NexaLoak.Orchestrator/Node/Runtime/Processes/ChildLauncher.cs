@@ -19,6 +19,7 @@ internal sealed class ChildLauncher : IProgramRunner, IDisposable
 
     private readonly BlockingCollection<Action> _starts = [];
     private readonly Thread _parent;
+    private bool _isDisposed;
 
     public ChildLauncher()
     {
@@ -56,9 +57,13 @@ internal sealed class ChildLauncher : IProgramRunner, IDisposable
     /// <summary>Ends the launching thread, and with it every child that still runs.</summary>
     public void Dispose()
     {
-        _starts.CompleteAdding();
-        _parent.Join();
-        _starts.Dispose();
+        // The node's services dispose it once for each type under which it is registered.
+        if (!Interlocked.Exchange(ref _isDisposed, true))
+        {
+            _starts.CompleteAdding();
+            _parent.Join();
+            _starts.Dispose();
+        }
     }
 
     private static Process Start(IReadOnlyList<string> command, IDictionary<string, string>? environment)
