@@ -11,7 +11,7 @@ public sealed partial class DocumentationTests
     private static readonly string[] _namesOfOthers =
     [
         "BannedSymbols", "DllImport", "FlushToDisk", "LogInformation", "MemberData", "PublishAot", "ServerGarbageCollection",
-        "LastValue", "MyStorage", "OpenAfter", "OrderBook",
+        "LastValue", "MyStorage", "OpenAfter", "OrderBook", "WatchdogSec",
     ];
 
     private static string[] Pages { get; } =
