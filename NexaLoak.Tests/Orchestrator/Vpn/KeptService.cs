@@ -4,13 +4,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Planning;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Tests.Orchestrator.State;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
 
-/// <summary>One run of a node, as far as it keeps its service.</summary>
+/// <summary>One run of a node, as far as it keeps its service. Nothing requests a restart or another version.</summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class KeptService : IAsyncDisposable
 {
@@ -31,17 +32,23 @@ internal sealed class KeptService : IAsyncDisposable
         Reporter = new VpnReporter(settings);
         _service = new EngineSupervisor(settings, Host, Reporter, Time, NullLogger<EngineSupervisor>.Instance);
         var sessions = new OpenSessions(Time, NullLogger<OpenSessions>.Instance);
+        var shelf = new EngineShelf(settings, site, _launcher, log.State);
+        var configurator = new VpnConfigurator(settings, site, _launcher, shelf, certificate, Time);
+        var trial = new ConfigurationTrial(site, Host, _service);
+        var users = new RunningUsers(
+            settings, site, Host, _service, sessions, new(sessions, Time, NullLogger<EngineLoad>.Instance), Time,
+            NullLogger<RunningUsers>.Instance);
         _documents = new VpnConfigController(
             site,
-            new VpnConfigurator(settings, site, _launcher, new EngineShelf(settings, site, _launcher, log.State), certificate, Time),
+            new(site, configurator, certificate, Host, _service, trial, users, Reporter, clock ?? Time, NullLogger<ConfigApplier>.Instance),
+            versions: null!,
+            users,
+            drain: null!,
+            new PlannerInbox(),
             certificate,
             Host,
             _service,
-            new ConfigurationTrial(site, Host, _service),
-            new RunningUsers(
-                settings, site, Host, _service, sessions, new(sessions, Time, NullLogger<EngineLoad>.Instance), Time,
-                NullLogger<RunningUsers>.Instance),
-            Reporter,
+            trial,
             raft,
             log.State,
             clock ?? Time,

@@ -19,6 +19,15 @@ internal sealed class EngineSimulationTests
         );
     }
 
+    [TestCase(5009, Description = "An operator's restart during the trial of a version")]
+    [TestCase(5094, Description = "A full disk during the trial of a config")]
+    [TestCase(5287, Description = "The trials of a config and a version at once")]
+    [TestCase(5362, Description = "The rollback of a config during the trial of a version")]
+    [TestCase(6009, Description = "A lack of CPU during the trial of a version")]
+    [Long]
+    public async Task A_failed_trial_is_reverted_whatever_overlaps_it(int seed) =>
+        Assert.That(await RunAsync(seed, count: 1), Does.EndWith("1 of 1 seeds passed\n"));
+
     [Test]
     [Long]
     public async Task A_seed_has_the_same_timeline_in_every_process()

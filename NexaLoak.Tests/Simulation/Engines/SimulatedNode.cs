@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Planning;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
@@ -59,12 +60,15 @@ internal sealed class SimulatedNode : IAsyncDisposable
             .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())
             .AddSingleton(new CheckOptions())
             .AddSingleton<CertificateFile>()
+            .AddSingleton<ConfigApplier>()
             .AddSingleton<ConfigurationTrial>()
             .AddSingleton<EngineLoad>()
+            .AddSingleton<PlannerInbox>()
             .AddSingleton<EngineShelf>()
             .AddSingleton<FleetProposer>()
             .AddSingleton<OpenSessions>()
             .AddSingleton<RunningUsers>()
+            .AddSingleton<VersionTrial>()
             .AddSingleton<VpnConfigurator>()
             .AddSingleton<VpnReporter>();
         Type[] controllers = [.. EngineControllers, typeof(VpnRolloutController), typeof(EngineRollout), typeof(DocumentAnnouncer)];

@@ -70,11 +70,20 @@ internal sealed partial class ProcessSupervisor(
         }
     }
 
-    /// <summary>Records a crash or a hang.</summary>
-    public void AddCrash(string reason)
+    /// <summary>Restarts a program that the caller has found hung, which counts as a crash.</summary>
+    public void RestartHung(string reason)
     {
-        program.OnCrashed(reason);
-        _crashes.Add(reason);
+        RecordCrash(reason);
+        lock (_gate)
+        {
+            // Until a request is handled, the failure is that of the previous process.
+            if (_current is { Handled.Task.IsCompleted: true })
+            {
+                _current.Fail(reason);
+            }
+
+            Request(isRestart: true);
+        }
     }
 
     /// <summary>Removes repeated crashes from the status, because their cause may have been fixed.</summary>
@@ -96,7 +105,7 @@ internal sealed partial class ProcessSupervisor(
 
         if (runTime >= MinRun)
         {
-            AddCrash(reason);
+            RecordCrash(reason);
         }
         else if (!ProgramReportsFailedStarts)
         {
@@ -125,6 +134,12 @@ internal sealed partial class ProcessSupervisor(
 
         // Of simultaneous results, that of the earliest argument counts.
         return await tasks.First(task => !task.IsCanceled);
+    }
+
+    private void RecordCrash(string reason)
+    {
+        program.OnCrashed(reason);
+        _crashes.Add(reason);
     }
 
     private void TakeRequest()

@@ -9,7 +9,7 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// Removes expired users from the engine after a node has started without a leader. The node's state may then be a little older than the
 /// engine's configuration, so no user is ever added.
 /// </summary>
-internal sealed class OfflineExpiry(IServiceHost host, RunningUsers running, IRaft raft, FleetState state, TimeProvider time)
+internal sealed class OfflineExpiry(IServiceHost host, Func<FleetUsers, Task> update, IRaft raft, FleetState state, TimeProvider time)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -65,7 +65,7 @@ internal sealed class OfflineExpiry(IServiceHost host, RunningUsers running, IRa
             if (Remaining(users, UserLists.LabelsIn(File.ReadLines(host.File)).ToHashSet(), now) is { } remaining)
             {
                 // The next pass checks the result, and so repeats a change that failed.
-                await running.FollowAsync(remaining, cancellationToken);
+                await update(remaining);
             }
             else
             {

@@ -39,6 +39,9 @@ internal sealed partial class RunningUsers(
     /// <summary>Which connections those users may keep; <c>null</c> before the first update.</summary>
     public KeptAccess? Access { get; private set; }
 
+    /// <summary>Whether the engine has missed a change that its config file has. The caller restarts it, and resets this.</summary>
+    public bool NeedsRestart { get; set; }
+
     /// <summary>The service runs by another configuration.</summary>
     public void LookAnew() => _done = null;
 
@@ -156,10 +159,8 @@ internal sealed partial class RunningUsers(
         LogChanged(update.AddedLabels.Count(), update.RemovedLabels.Count());
 
         // An engine that has started meanwhile may have read the previous file. Newer changes would not be in this one, so they wait.
-        if (toldRun is null || (toldRun != service.Runs && await TryTellAsync(update, latest: null, isProgress, stopping) is null))
-        {
-            service.Restart();
-        }
+        NeedsRestart |=
+            toldRun is null || (toldRun != service.Runs && await TryTellAsync(update, latest: null, isProgress, stopping) is null);
     }
 
     /// <returns>The engine's run that has all changes; <c>null</c> if the update has failed.</returns>

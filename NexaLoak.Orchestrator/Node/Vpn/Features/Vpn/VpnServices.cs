@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Planning;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
@@ -48,6 +49,9 @@ internal static class VpnServices
                     settings, all.GetRequiredService<ChildLauncher>(), all.GetRequiredService<TimeProvider>(),
                     all.GetRequiredService<ILogger<UnitHost>>(), requests: UnitHost.PackageRequests))
             .AddSingleton<ConfigurationTrial>()
+            .AddSingleton<ConfigApplier>()
+            .AddSingleton<VersionTrial>()
+            .AddSingleton<PlannerInbox>()
             .AddSingleton<EngineLog>()
             .AddController<EngineSupervisor>()
             .AddController<VpnConfigController>()

@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
-using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Features.Vpn.Planning;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -12,13 +12,13 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
 /// <summary>
 /// Carries out this server's step of a rollout: check, drain, ask for the candidate, check again, and report. The candidate itself is
-/// applied by <see cref="VpnConfigController"/> and <see cref="EngineWatch"/>, which follow the state.
+/// applied by <see cref="VpnConfigController"/>, which follows the state.
 /// </summary>
 internal sealed class VpnStepRunner(
     VpnSite site,
     IStepChecks checks,
     RestartDrain drain,
-    ConfigurationTrial trial,
+    PlannerInbox requests,
     VpnReporter reporter,
     CertificateFile certificate,
     VpnConfigurator configurator,
@@ -101,7 +101,7 @@ internal sealed class VpnStepRunner(
                 bool hasFailed = verdict.Phase is VpnStepPhase.Failed;
                 if (hasFailed)
                 {
-                    trial.Reject(number);
+                    requests.Update(pending => pending with { RejectedRollout = number });
                 }
 
                 await ReportAsync(number, VpnStepPhase.Testing, verdict, cancellationToken);

@@ -19,21 +19,13 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     private (string Configuration, string Why) _failed = ("", "");
     private int _restoredRun;
 
-    private volatile TaskCompletionSource<ulong> _rejected = new(TaskCreationOptions.RunContinuationsAsynchronously);
-
-    /// <summary>Completes with the number of a rollout whose candidate has failed its checks here.</summary>
-    public Task<ulong> Rejected => _rejected.Task;
-
-    /// <summary>Asks for a return to the stable revision. It needs no contact with the fleet.</summary>
-    public void Reject(ulong rollout) => _rejected.TrySetResult(rollout);
-
-    /// <summary>Forgets a rejection, once the fleet no longer wants that candidate here.</summary>
-    public void ForgetRejection() => _rejected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    /// <summary>Whether the last configuration is still on the disk, because a trial has not ended.</summary>
+    public bool IsOpen => File.Exists(_last);
 
     /// <summary>Ends the trial: the service keeps its configuration.</summary>
     public void Confirm()
     {
-        if (File.Exists(_last))
+        if (IsOpen)
         {
             File.Delete(_last);
         }

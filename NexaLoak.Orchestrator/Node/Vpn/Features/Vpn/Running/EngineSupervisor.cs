@@ -14,6 +14,8 @@ internal sealed partial class EngineSupervisor(
     /// <summary>Enough for a slow server to read a config with many users.</summary>
     private static readonly TimeSpan StartupTime = TimeSpan.FromMinutes(1);
 
+    private static readonly TimeSpan ListenInterval = TimeSpan.FromSeconds(1);
+
     private readonly ILogger _logger = logger;
     private readonly TaskCompletionSource _requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _runs;
@@ -76,8 +78,8 @@ internal sealed partial class EngineSupervisor(
     /// <summary>Restarts an engine that does not answer, which counts as a crash.</summary>
     public void RestartHung()
     {
-        Supervisor.AddCrash("It stopped accepting connections, so the node restarted it. Check its memory and its limit of open files.");
-        Restart();
+        Supervisor.RestartHung("It stopped accepting connections, so the node restarted it. Check its memory and its limit of open files.");
+        _requested.TrySetResult();
     }
 
     /// <summary>Stops the service if it runs, and starts it.</summary>
@@ -86,15 +88,25 @@ internal sealed partial class EngineSupervisor(
     /// <summary>The same for a new configuration or engine.</summary>
     /// <param name="probation">How long it has to stay up. That counts from its start: the last one may take longer than that to end.</param>
     /// <param name="stopping">Ends the wait.</param>
+    /// <param name="listens">If given, the probation also lasts until this holds, within the time for a start.</param>
     /// <returns>How it has ended; <c>null</c> when it has not.</returns>
-    public async Task<string?> TryOutAsync(TimeSpan probation, CancellationToken stopping)
+    public async Task<string?> TryOutAsync(TimeSpan probation, CancellationToken stopping, Func<Task<bool>>? listens = null)
     {
         ForgetCrashes();
         StartRequest request = RequestRestart();
         await request.Handled.Task.WaitAsync(stopping);
-        await Task.WhenAny(request.Failed.Task, Task.Delay(probation, Time, stopping));
-        stopping.ThrowIfCancellationRequested();
+
+        // An operator's stop and start begin the probation again.
+        for (TimeSpan rest = probation; rest > TimeSpan.Zero && !request.Failed.Task.IsCompleted; rest = await RestAsync())
+        {
+            await Task.WhenAny(request.Failed.Task, Task.Delay(rest, Time, stopping));
+            stopping.ThrowIfCancellationRequested();
+        }
+
         return request.Failed.Task.IsCompleted ? await request.Failed.Task : null;
+
+        async Task<TimeSpan> RestAsync() =>
+            listens is not null && IsStarting && !await listens() ? ListenInterval : probation - Supervisor.RunTime;
     }
 
     async Task<ProgramState> ISupervisedProgram.InspectAsync(CancellationToken cancellationToken) =>

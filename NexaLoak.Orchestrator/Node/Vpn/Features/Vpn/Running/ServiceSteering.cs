@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Features.Vpn.Planning;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using Raft.Core.Node;
@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>Stops and starts this server's VPN service as operators say, from wherever they say it.</summary>
 internal sealed class ServiceSteering(
-    VpnSite site, EngineSupervisor keeper, RestartDrain drain, IRaft raft, FleetState state, TimeProvider time,
+    VpnSite site, EngineSupervisor keeper, PlannerInbox requests, IRaft raft, FleetState state, TimeProvider time,
     ILogger<ServiceSteering> logger)
     : Controller(time, logger)
 {
@@ -20,7 +20,7 @@ internal sealed class ServiceSteering(
     protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet, Look);
 
     /// <inheritdoc/>
-    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
         FleetData known = state.View.Fleet;
 
@@ -31,18 +31,14 @@ internal sealed class ServiceSteering(
             keeper.Hold(own.IsStopped);
 
             // Lifting a stop starts the service already.
-            if (own.Starts > _starts && !_wasStopped)
+            if (own.IsStopped || (own.Starts > _starts && !_wasStopped))
             {
-                using RestartDrain.Lease lease = await drain.BeginAsync(RestartDrain.DefaultTimeout, _ => true, cancellationToken);
-
-                // One restart serves all requests that arrived during the drain.
-                own = state.View.Fleet.Services.GetValueOrDefault(site.Node, ServiceVerdict.None);
-                keeper.Hold(own.IsStopped);
-                keeper.ForgetCrashes();
-                keeper.Restart();
+                requests.Update(pending => pending with { Restart = !own.IsStopped });
             }
 
             (_starts, _wasStopped) = (own.Starts, own.IsStopped);
         }
+
+        return Task.CompletedTask;
     }
 }
