@@ -24,6 +24,7 @@ internal sealed class EngineSimulationTests
     [TestCase(5287, Description = "The trials of a config and a version at once")]
     [TestCase(5362, Description = "The rollback of a config during the trial of a version")]
     [TestCase(6009, Description = "A lack of CPU during the trial of a version")]
+    [TestCase(7726, Description = "A rollout that begins while the engine is starting")]
     [Long]
     public async Task A_failed_trial_is_reverted_whatever_overlaps_it(int seed) =>
         Assert.That(await RunAsync(seed, count: 1), Does.EndWith("1 of 1 seeds passed\n"));
@@ -32,7 +33,9 @@ internal sealed class EngineSimulationTests
     [Long]
     public async Task A_seed_has_the_same_timeline_in_every_process()
     {
-        Assert.That(await ReadAsync(), Is.EqualTo(await ReadAsync()).And.Contain("Applied version 1"));
+        string first = await ReadAsync();
+
+        Assert.That(await ReadAsync(), Is.EqualTo(first).And.Contain("Applied version 1"));
 
         // Only the temporary directory differs.
         static async Task<string> ReadAsync() => Regex.Replace(await RunAsync(first: 1, count: 1), @"/\S+", "PATH");

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Planning;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -23,6 +24,7 @@ internal sealed class VpnStepRunner(
     CertificateFile certificate,
     VpnConfigurator configurator,
     EngineShelf engines,
+    EngineSupervisor supervisor,
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
@@ -70,9 +72,9 @@ internal sealed class VpnStepRunner(
         // One failed request must not make a working server look broken, which would let any change pass.
         CheckResults before = await checks.RunAsync(cancellationToken);
         before = before.IsBroken ? await checks.RunAsync(cancellationToken) : before;
-        if (before is { IsBroken: true, IsInconclusive: true, PortFailure: "" })
+        if (before.IsBroken && (before.PortFailure.Length == 0 ? before.IsInconclusive : supervisor.IsStarting))
         {
-            // Neither must a lack of CPU. The next pass tries again, until the leader skips this server.
+            // Neither must a slow start or a lack of CPU. The next pass tries again, until the leader skips this server.
             return;
         }
 
