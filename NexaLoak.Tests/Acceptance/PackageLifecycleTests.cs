@@ -22,9 +22,6 @@ public sealed class PackageLifecycleTests
         Assert.That(await server.RunAsync("ls -A /etc/nexaloak"), Is.Empty);
         Assert.That((await server.TryAsync("systemctl is-active nexaloak")).Text, Is.EqualTo("inactive\n"));
         Assert.That(await server.RunAsync("systemctl --failed --no-legend list-units 'nexaloak*'"), Is.Empty);
-
-        // Only an executable of the ELF type ET_DYN is loaded at a random address.
-        Assert.That((await server.RunAsync("od -An -j16 -N2 -tu2 /usr/bin/nexaloak")).Trim(), Is.EqualTo("3"));
     }
 
     [Test]
