@@ -23,7 +23,15 @@ internal static class Fingerprints
         return Array.Find(names, name => !string.IsNullOrEmpty(name))?.ToLowerInvariant();
     }
 
-    /// <summary>Whether an entry can have a fingerprint. REALITY and Vision need TLS 1.3, which two of them lack.</summary>
-    public static bool Suits(string name, ClientServer entry) =>
-        entry.HasFingerprint && All.Contains(name) && (name is not ("android" or "360") || entry is { Security: "tls", Flow: "" });
+    /// <summary>Whether an entry can have a fingerprint.</summary>
+    public static bool Suits(string name, ClientServer entry) => entry.HasFingerprint && All.Contains(name) && FlawOf(name, entry) is null;
+
+    /// <summary>Why an entry would fail with a known fingerprint; <c>null</c> if it would not.</summary>
+    public static string? FlawOf(string name, ClientServer entry) =>
+        (name, entry) switch
+        {
+            ("android" or "360", not { Security: "tls", Flow: "" }) => "lacks TLS 1.3",
+            ("randomized", { Security: "reality" }) => "often draws a handshake that REALITY rejects",
+            _ => null,
+        };
 }

@@ -65,7 +65,7 @@ internal static class PathSettings
             { Alpn: "h3" } when entry.Network is not ("xhttp" or "hysteria") => "this transport has no HTTP/3. Remove the path's alpn",
             { Fingerprint: not null } or { Fragment: not null } when !entry.HasFingerprint =>
                 "a fingerprint or a fragment needs TLS or REALITY over TCP. Remove it from the path",
-            { Fingerprint: { } name } when !Fingerprints.Suits(name, entry) => $"the fingerprint {name} lacks TLS 1.3. Choose another",
+            { Fingerprint: { } name } when Fingerprints.FlawOf(name, entry) is { } flaw => $"the fingerprint {name} {flaw}. Choose another",
             { Host: not null }
             or { Path: not null } when entry is { Network: "tcp" or "kcp" or "quic" or "hysteria", HeaderType: not "http" } =>
                 "this transport sends no HTTP request. Remove \"host\" and \"path\"",
