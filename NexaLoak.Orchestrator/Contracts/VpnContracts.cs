@@ -41,7 +41,7 @@ internal sealed record VpnTemplateUpdateResponse(
     [property: Description("Servers that changes do not reach for now.")] IReadOnlyList<string>? UnreachedServers = null,
     [property: Description("Null if no user is affected.")] AccessImpact? Impact = null,
     [property: Description("Names the firewall rules that would each stop all users. Null for none.")] string? SharedRules = null,
-    [property: Description("What the fleet delivers with it: sealed values and geo files.")] IReadOnlyList<string>? Notes = null
+    [property: Description("What comes with it: sealed values, geo files and new paths.")] IReadOnlyList<string>? Notes = null
 );
 
 internal sealed record VpnRolloutResponse(

@@ -104,6 +104,38 @@ internal sealed class PathEditorTests
     }
 
     [Test]
+    public void Each_new_path_is_named_by_the_ID_that_removes_it()
+    {
+        JsonObject changed = PathEditor.Add(Preset, new(Fingerprint: "safari"));
+
+        string[] ids = [.. PathEditor.DescribeAdded(Preset, changed).Select(line => line.Split(' ')[^1].TrimEnd('\'', '.'))];
+
+        Assert.That(ids, Has.Length.EqualTo(2));
+        Assert.That(Links(ids.Aggregate(With(changed), (setup, id) => With(PathEditor.Remove(setup, new(id))))), Is.EqualTo(Links(Preset)));
+    }
+
+    [TestCase(true, true, true)]
+    [TestCase(true, false, false)]
+    [TestCase(false, true, false)]
+    public void Only_a_stable_path_with_users_is_given_out(bool isStable, bool hasUser, bool expected)
+    {
+        AccessSetup added = WithNames("a.test");
+        FleetUsers users = hasUser
+            ? FleetUsers.None.Set(
+                new FleetUser
+                {
+                    Name = "u",
+                    Number = 1,
+                    Id = $"{Guid.Empty}",
+                }
+            )
+            : FleetUsers.None;
+        AccessSetup stable = (isStable ? added : Preset) with { Users = users };
+
+        Assert.That(PathEditor.IsGivenOut(stable, IdOf(added, "vision", 2).Id, nowUnixMs: 0), Is.EqualTo(expected));
+    }
+
+    [Test]
     public void An_inbound_keeps_its_last_path() =>
         Assert.That(
             () => PathEditor.Remove(Preset, IdOf(Preset, "vision", 1)),

@@ -45,13 +45,23 @@ internal static class PathEditor
         return root;
     }
 
+    /// <summary>A line with the ID of each path that a changed config adds. The list of paths has them only after the rollout.</summary>
+    public static IEnumerable<string> DescribeAdded(AccessSetup setup, JsonObject changed) =>
+        LinksOf(setup with { Template = changed.ToJsonString(ReadableJson.Options) })
+            .ExceptBy(LinksOf(setup).Select(link => link.Path.ToId()), link => link.Path.ToId())
+            .Select(link => $"New path of the inbound {link.Inbound}. To undo it, run 'nexaloak vpn paths remove {link.Path.ToId()}'.");
+
+    /// <summary>Whether any active user was given a path.</summary>
+    public static bool IsGivenOut(AccessSetup stable, string id, long nowUnixMs) =>
+        AccessOffer.Of(stable)?.Paths.Any(links => HasId(links[0], id)) is true
+        && stable.Users.Users.Values.Any(user => user.IsServed(nowUnixMs));
+
     /// <summary>The config without the path.</summary>
     /// <exception cref="OperatorException">There is no such path, or it is the inbound's only one.</exception>
     public static JsonObject Remove(AccessSetup setup, PathRemovalRequest request)
     {
         JsonObject root = Parse(setup);
-        OfferedLink link = LinksOf(setup)
-            .FirstOrDefault(one => one.Path.ToId().Equals(request.Id.Trim(), StringComparison.OrdinalIgnoreCase))
+        OfferedLink link = LinksOf(setup).FirstOrDefault(one => HasId(one, request.Id))
             ?? throw OperatorException.NotFound(
                 $"No path has the ID '{FleetRules.ToText(request.Id)}', or it is already being removed. See 'nexaloak vpn paths'."
             );
@@ -68,6 +78,8 @@ internal static class PathEditor
     /// <summary>The config of a setup, with its placeholders.</summary>
     public static JsonObject Parse(AccessSetup setup) =>
         OperatorException.Validate(() => OperatorDocument.Parse(setup.Template, "the VPN config")).ToJson();
+
+    private static bool HasId(OfferedLink link, string id) => link.Path.ToId().Equals(id.Trim(), StringComparison.OrdinalIgnoreCase);
 
     private static JsonObject ToJson(PathRequest request)
     {

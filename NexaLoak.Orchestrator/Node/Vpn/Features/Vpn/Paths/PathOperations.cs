@@ -22,7 +22,7 @@ internal static class PathOperations
         "POST /vpn/paths",
         Scopes.Admin,
         "Add a client path to the VPN config. Existing links keep working.",
-        (request, context) => EditAsync(request, context, setup => PathEditor.Add(setup, request))
+        AddAsync
     );
 
     public static readonly ApiOperation<PathRemovalRequest, VpnTemplateUpdateResponse> Remove = new(
@@ -31,7 +31,7 @@ internal static class PathOperations
         "POST /vpn/paths/remove",
         Scopes.Admin,
         "Remove a client path from the VPN config.",
-        (request, context) => EditAsync(request, context, setup => PathEditor.Remove(setup, request))
+        (request, context) => EditAsync(request, context, setup => Without(setup, request, context))
     );
 
     public static readonly ApiOperation<ReservesRequest, VpnTemplateUpdateResponse> AddReserves = new(
@@ -45,6 +45,39 @@ internal static class PathOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapPaths(this IEndpointRouteBuilder routes) => routes.MapOperations(Add, Remove, AddReserves);
+
+    private static async Task<VpnTemplateUpdateResponse> AddAsync(PathRequest request, RequestContext context)
+    {
+        string[] added = [];
+        VpnTemplateUpdateResponse update = await EditAsync(request, context, With);
+        return update with { Notes = [.. update.Notes ?? [], .. added] };
+
+        JsonObject With(AccessSetup setup)
+        {
+            JsonObject changed = PathEditor.Add(setup, request);
+            added = [.. PathEditor.DescribeAdded(setup, changed)];
+            return changed;
+        }
+    }
+
+    // The engine logs a connection's inbound, but not its SNI or fingerprint.
+    private static JsonObject Without(AccessSetup setup, PathRemovalRequest request, RequestContext context)
+    {
+        JsonObject changed = PathEditor.Remove(setup, request);
+        long now = context.Get<TimeProvider>().GetUtcNow().ToUnixTimeMilliseconds();
+        if (PathEditor.IsGivenOut(context.Get<ImpactCheck>().Stable(context.Fleet), request.Id, now))
+        {
+            context.Warn(
+                Message.Of(
+                    "path_use_unknown",
+                    $"The fleet cannot see who uses this path. Users whose network admits no other lose access, and cannot update "
+                        + $"their subscriptions. Remove it only if it has stopped working for them, or they have another."
+                )
+            );
+        }
+
+        return changed;
+    }
 
     private static JsonObject WithReserves(JsonObject root, int? port, RequestContext context)
     {
