@@ -25,6 +25,12 @@ internal sealed class AddedPathFleetTests
         await fleet.RunAsync("servers entry enable n2");
         string[] before = await fleet.LinksAsync();
 
+        // Until a server runs the first config, changes have no rollout to wait for.
+        await Eventually.ReadsAsync(
+            () => fleet.RunAsync("vpn paths"),
+            text => text.Contains("works on n1", StringComparison.Ordinal),
+            "n1 runs the first config"
+        );
         await fleet.RunAsync("vpn paths add --sni former.test");
         await fleet.RunAsync("vpn paths add --fingerprint safari");
         await fleet.RunAsync("vpn paths add --fragment 100-200,10-20");
