@@ -196,7 +196,7 @@ internal sealed partial class VpnConfigController(
         Task woken = Task.WhenAny(again, requested.WaitAsync(round.Token), _drain?.WaitAsync(round.Token) ?? again);
         FleetView view = state.View;
 
-        // Being told to stop wakes this loop from within the cancellation, when the alarm is not told yet: without a look at it the loop would spin.
+        // A cancellation can resume this loop before it has reached the delay, so without the token's check the loop would spin.
         while (!woken.IsCompleted && !stopping.IsCancellationRequested && config.Wanted(view.Fleet).IsSameAs(known))
         {
             await Task.WhenAny(woken, state.WaitForChangeAsync(view.AppliedIndex, round.Token));
