@@ -20,7 +20,11 @@ internal static class VpnPathsCommand
     private static readonly Option<string?> Fragment = Text("--fragment", "BYTES,MS", "Split the handshake, as in 100-200,10-20.");
     private static readonly Option<string?> Address = Text("--address", "HOST", "The name or address of a proxy or CDN.");
     private static readonly Option<string?> Title = Text("--title", "TEXT", "The name of the link.");
-    private static readonly Option<int?> Port = new("--port") { Description = "The port of a proxy or CDN.", HelpName = "PORT" };
+    private static readonly Option<int?> Port = new("--port")
+    {
+        Description = "The port of your own proxy, or of a CDN.",
+        HelpName = "PORT",
+    };
     private static readonly Option<bool> Ordinary = new("--ordinary") { Description = "Make it an ordinary path instead of a reserve." };
 
     public static Command Build()
@@ -127,7 +131,8 @@ internal static class VpnPathsCommand
             { Link.Works: false } => $"no link, because {path.Link.Detail}",
             { WorkingServers: [], FailingServers: [] } => $"{path.Link.Detail}; untested",
             _ => $"{path.Link.Detail}{On("works", path.WorkingServers)}{On("fails", path.FailingServers)}",
-        };
+        }
+        + (path.Reason is null ? "" : $": {path.Reason}");
 
     private static string On(string result, IReadOnlyList<string> servers) =>
         servers.Count > 0 ? $"; {result} on {string.Join(", ", servers)}" : "";

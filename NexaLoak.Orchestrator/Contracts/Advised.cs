@@ -115,6 +115,10 @@ internal static class Advised
 
     public static Message ImitateSite() => Command("applyVpnPreset", "vpn preset reality --target HOST");
 
+    public static Message AddReserves() => Command("addVpnReserves", "vpn paths add-reserves");
+
+    public static Message RemovePath(string id) => Command("removeVpnPath", $"vpn paths remove {id}", ("id", id));
+
     public static Message RevertConfig() => Command("rollBackVpnTemplate", "vpn rollback");
 
     public static Message CancelRollout() => Command("cancelVpnRollout", "vpn rollout cancel");

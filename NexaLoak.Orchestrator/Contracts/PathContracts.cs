@@ -27,7 +27,8 @@ internal sealed record ClientPathStatus(
     [property: Description("Whether users get a link to it.")] VpnFeature Link,
     [property: Description("Servers whose check passes through it. If both lists are empty, it is untested.")]
         IReadOnlyList<string> WorkingServers,
-    [property: Description("Servers where that check fails, or its port is closed.")] IReadOnlyList<string> FailingServers
+    [property: Description("Servers where that check fails, or its port is closed.")] IReadOnlyList<string> FailingServers,
+    [property: Description("Why it fails or is untested, if that is known.")] string? Reason = null
 );
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -34,7 +34,7 @@ internal static class CheckFindings
                 : AwaitRollback(fleet, [server.Name]) ?? RestartIfHung(fleet, server.Name) ?? Remedy(fault, server.Name)
         );
 
-    /// <summary>One finding for each lasting failure that has removed no server.</summary>
+    /// <summary>One finding for each lasting failure that has removed no server. Further paths have their own findings.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs, ImmutableArray<ServerSummary> servers)
     {
         List<string> checking =
@@ -50,7 +50,7 @@ internal static class CheckFindings
     private static IEnumerable<Verdict> OfTargets(FleetData fleet, long nowUnixMs, List<string> checking) =>
         from name in checking
         from result in fleet.ChecksOf(name).Results
-        where result.IsFailure && !IsRequestOfReserve(result) && HasLasted(result, nowUnixMs)
+        where result.IsFailure && !IsRequestOfReserve(result) && IsReported(result, nowUnixMs)
         group (Name: name, Result: result) by result.Target into failures
         let names = failures.Select(failure => failure.Name).Distinct().ToList()
         let first = failures.First().Result
@@ -74,7 +74,7 @@ internal static class CheckFindings
 
     private static IEnumerable<Verdict> OfReserves(FleetData fleet, long nowUnixMs, List<string> checking) =>
         from name in checking
-        from result in fleet.ChecksOf(name).BlockingFailures(result => IsRequestOfReserve(result) && HasLasted(result, nowUnixMs))
+        from result in fleet.ChecksOf(name).BlockingFailures(result => IsRequestOfReserve(result) && IsReported(result, nowUnixMs))
         group (Name: name, Result: result) by result.Inbound into failures
         let first = failures.First().Result
         let place = Message.List([.. failures.Select(failure => failure.Name).Distinct()])
@@ -110,7 +110,7 @@ internal static class CheckFindings
         fleet.FindServer(server) is { RunsEngine: true } && fleet.Services.GetValueOrDefault(server) is not { IsStopped: true }
             ? fleet
                 .ChecksOf(server)
-                .BlockingFailures(result => result.AffectsUsers(nowUnixMs) && HasLasted(result, nowUnixMs))
+                .BlockingFailures(result => result.AffectsUsers(nowUnixMs) && IsReported(result, nowUnixMs))
                 .FirstOrDefault()
             : null;
 
@@ -135,10 +135,14 @@ internal static class CheckFindings
             : null;
     }
 
+    /// <summary>Whether a failure is older than any that a restart causes.</summary>
+    public static bool HasLasted(CheckResult failure, long nowUnixMs) => Math.Abs(nowUnixMs - failure.SinceUnixMs) >= GraceMs;
+
     // No other request fails in an advisory way.
     private static bool IsRequestOfReserve(CheckResult result) => result is { IsFailure: true, IsRequest: true, IsAdvisory: true };
 
-    private static bool HasLasted(CheckResult failure, long nowUnixMs) => Math.Abs(nowUnixMs - failure.SinceUnixMs) >= GraceMs;
+    private static bool IsReported(CheckResult failure, long nowUnixMs) =>
+        HasLasted(failure, nowUnixMs) && !PathChecks.IsFurther(failure.Inbound);
 
     private static bool HasAlternative(ServerChecks checks, CheckResult failure) =>
         failure.IsRequest

@@ -67,6 +67,18 @@ internal sealed class StallReportTests
     }
 
     [Test]
+    public void The_advice_begins_with_what_Hysteria2_lacks()
+    {
+        Report(1, Frozen);
+        NodeView view = RolloutLog.LeaderView with { NowUnixMs = FleetBuilder.Time, RemedyForUdp = "Open UDP." };
+
+        Assert.That(
+            FleetSummary.Of(_fleet.Fleet, view).Problems.Select(problem => problem.You),
+            Has.One.StartsWith("Open UDP. Have those")
+        );
+    }
+
+    [Test]
     public void Stalls_on_one_server_count_toward_its_ban_although_the_apps_have_left_it()
     {
         Report(1, Frozen);

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
@@ -41,6 +42,12 @@ internal sealed class PathCheckTests
         );
 
         Assert.That(results[2].Detail, Does.Contain($"port {closed}"));
+        if (!isBehindNat)
+        {
+            // A rollout compares these names, and a removal renumbers the later paths.
+            IReadOnlyList<EndToEndResult> named = await engine.Check(engine.Target()).RunAsync(CancellationToken.None);
+            Assert.That(named.Select(result => result.Inbound), Is.EqualTo(["in", "in, path 1", engine.Paths.Entries[1].Source.ToId()]));
+        }
     }
 
     [Test]

@@ -92,8 +92,11 @@ internal sealed record NodeView
     /// <summary>The finding that users have moved to reserves, which needs the VPN config's links; <c>null</c> if they have not.</summary>
     public Verdict? BlockedPath { get; init; }
 
-    /// <summary>The findings on closed ports of ordinary paths, which need those links too.</summary>
-    public IReadOnlyList<Verdict> ClosedPaths { get; init; } = [];
+    /// <summary>The findings on closed ports and failing paths, which need those links too.</summary>
+    public IReadOnlyList<Verdict> PathFindings { get; init; } = [];
+
+    /// <summary>What the operator must do before users have a path over UDP; <c>null</c> if they have one.</summary>
+    public Message? RemedyForUdp { get; init; }
 
     /// <summary>Whether all client paths lead outside the fleet, so that none is known to work.</summary>
     public bool ArePathsUntested { get; init; }

@@ -9,7 +9,7 @@ internal static class StallFindings
     private const int MaxNamedNetworks = 5;
 
     /// <summary>At most one finding.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs, Message? remedyForUdp = null)
     {
         var networks =
             from node in fleet.Nodes.Values
@@ -40,10 +40,14 @@ internal static class StallFindings
                     $"Have those users update their subscriptions and choose 'auto', which tries the entry servers first. "
                         + $"Check that one of these is inside their country."
                 )
-                : Message.Of(
-                    "advice_stalls",
-                    $"Have those users choose 'auto' or a Hysteria2 entry in their apps. If pages still do not load, add an entry server "
-                        + $"inside their country with {Advised.JoinEntryServer():join}."
+                : Message.Join(
+                    " ",
+                    remedyForUdp ?? "",
+                    Message.Of(
+                        "advice_stalls",
+                        $"Have those users choose 'auto' or a Hysteria2 entry in their apps. If pages still do not load, add an entry "
+                            + $"server inside their country with {Advised.JoinEntryServer():join}."
+                    )
                 )
         );
     }

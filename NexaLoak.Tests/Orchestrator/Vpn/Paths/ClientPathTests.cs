@@ -50,7 +50,9 @@ internal sealed class ClientPathTests
     [TestCase("vision", "'alpn': ['h2']", "ALPN needs ordinary TLS")]
     [TestCase("vision", "'host': 'a.test'", "no HTTP request")]
     [TestCase("vision", "'fingerprint': 'android'", "lacks TLS 1.3")]
-    [TestCase("vision", "'fingerprint': 'randomized'", "REALITY rejects")]
+    [TestCase("vision", "'fingerprint': 'randomized'", "handshake that fails")]
+    [TestCase("tls", "'fingerprint': 'randomized'", "handshake that fails")]
+    [TestCase("vision", "'fragment': '1-1,500-600'", "would take more than 10 s")]
     [TestCase("xhttp", "'path': '/other'", "only its own HTTP path")]
     [TestCase("hysteria2", "'fragment': '1,1'", "over TCP")]
     public void A_path_with_a_setting_that_cannot_work_has_no_link(string tag, string setting, string reason) =>

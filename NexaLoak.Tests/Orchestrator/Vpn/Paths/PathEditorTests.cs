@@ -37,6 +37,7 @@ internal sealed class PathEditorTests
     [TestCase(null, "192.0.2.80", null, "An SNI cannot be an address")]
     [TestCase(null, "2001:db8::1", null, "An SNI cannot be an address")]
     [TestCase(null, "${unknown}", null, "A placeholder")]
+    [TestCase(null, null, "chrome", "already has a path with these settings")]
     [TestCase("hysteria2", null, "safari", "The inbound hysteria2 cannot have this path")]
     public void A_mistake_is_named(string? inbound, string? name, string? fingerprint, string expected) =>
         Assert.That(
@@ -46,9 +47,12 @@ internal sealed class PathEditorTests
 
     [TestCase("192.0.2.300", 443, "address:")]
     [TestCase("192.0.2", 443, "address:")]
+    [TestCase("127.0.0.1", 443, "address:")]
+    [TestCase("localhost", 443, "address:")]
+    [TestCase(null, 443, "The inbound vision already has")]
     [TestCase("cdn.test", 0, "port:")]
     [TestCase("cdn.test", 65_536, "port:")]
-    public void A_mistyped_proxy_is_named(string address, int port, string expected) =>
+    public void A_mistyped_proxy_is_named(string? address, int port, string expected) =>
         Assert.That(
             () => PathEditor.Add(Preset, new(Address: address, Port: port)),
             Throws.TypeOf<OperatorException>().With.Message.StartsWith(expected)
@@ -108,10 +112,22 @@ internal sealed class PathEditorTests
     {
         JsonObject changed = PathEditor.Add(Preset, new(Fingerprint: "safari"));
 
-        string[] ids = [.. PathEditor.DescribeAdded(Preset, changed).Select(line => line.Split(' ')[^1].TrimEnd('\'', '.'))];
+        string[] ids = [.. AddedPathText.Of(PathEditor.Added(Preset, changed)).Select(line => line.Split(' ')[^1].TrimEnd('\'', '.'))];
 
         Assert.That(ids, Has.Length.EqualTo(2));
         Assert.That(Links(ids.Aggregate(With(changed), (setup, id) => With(PathEditor.Remove(setup, new(id))))), Is.EqualTo(Links(Preset)));
+    }
+
+    [TestCase("allowed.test", "192.0.2.9", "vision")]
+    [TestCase("cdn.test", "cdn.test", "vision tls")]
+    public void An_address_does_not_give_ordinary_TLS_a_foreign_SNI(string name, string address, string inbounds) =>
+        Assert.That(Added(new(ServerName: name, Address: address)).Select(link => link.Inbound), Is.EqualTo(inbounds.Split(' ')));
+
+    [Test]
+    public void The_result_names_the_apps_that_get_nothing_and_a_port_that_needs_a_proxy()
+    {
+        Assert.That(AddedPathText.Of(Added(new(ServerName: "a.test"))), Has.One.StartsWith("sing-box apps do not get it"));
+        Assert.That(AddedPathText.Of(Added(new(Port: 8443))), Has.One.Contains("add-reserves --port 8443"));
     }
 
     [TestCase(true, true, true)]
@@ -175,6 +191,8 @@ internal sealed class PathEditorTests
             () => AddedReserves.AddTo(JsonNode.Parse(PathFleet.Config(fields))!.AsObject(), 2087, 443),
             Throws.TypeOf<OperatorException>().With.Message.Contains(expected)
         );
+
+    private static OfferedLink[] Added(PathRequest request) => PathEditor.Added(Preset, PathEditor.Add(Preset, request));
 
     private static PathRemovalRequest IdOf(AccessSetup setup, string inbound, int number) =>
         new(OfferedPaths.Of(setup).Single(link => (link.Inbound, link.Number) == (inbound, number)).Path.ToId());

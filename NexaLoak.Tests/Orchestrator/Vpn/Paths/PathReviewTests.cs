@@ -102,6 +102,17 @@ internal sealed class PathReviewTests
         Assert.That(ClosedPaths.Findings(fleet, PathFleet.LinksOf(fleet)).Single().Headline, Is.EqualTo(finding));
     }
 
+    [TestCase(true, "2087/udp", "", ExpectedResult = null)]
+    [TestCase(true, "2087/udp", "2087/udp", ExpectedResult = "open_udp_path")]
+    [TestCase(false, "", "", ExpectedResult = "add_udp_path")]
+    public string? A_freeze_needs_an_open_path_over_UDP(bool hasReserves, string first, string second)
+    {
+        FleetData fleet = PathFleet.Of(servers: 2, hasReserves ? null : PresetTemplates.Tls([]));
+        fleet = With(With(fleet, "n1", ServerPaths.None.WithClosed([first])), "n2", ServerPaths.None.WithClosed([second]));
+
+        return ClosedPaths.RemedyForUdp(fleet, PathFleet.LinksOf(fleet))?.Code;
+    }
+
     [Test]
     public void A_path_through_a_CDN_is_untested() =>
         Assert.That(

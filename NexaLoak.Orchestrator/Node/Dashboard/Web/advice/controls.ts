@@ -25,7 +25,7 @@ import { actions, button } from "../ui/widgets.js";
 import { replaceExposedLinks } from "../users/bulk.js";
 import { applyPreset, editText } from "../vpn/config.js";
 import { install, rotateKey } from "../vpn/engine.js";
-import { addReserves } from "../vpn/paths.js";
+import { addReserves, removePath } from "../vpn/paths.js";
 import { discard, force, rollBack } from "../vpn/rollout.js";
 import { splitAtCommands } from "./quoted.js";
 import * as tasks from "./tasks.js";
@@ -130,6 +130,7 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "setVpnTemplate":
       return opens(async () => editText(fleet.vpn.document && may("admin") ? await call("GET /vpn/template", {}) : undefined));
     case "addVpnReserves": return opens(addReserves, t("Add reserves"));
+    case "removeVpnPath": return opens(() => removePath(input.id ?? "", input.id ?? ""), t("Remove a path"));
     case "applyVpnPreset": return opens(applyPreset, t("Choose a preset"));
     case "rollBackVpnTemplate": return opens(rollBack, t("Roll back"));
     case "cancelVpnRollout": return opens(discard, t("Discard the change"));

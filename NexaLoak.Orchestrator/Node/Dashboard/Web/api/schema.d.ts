@@ -251,7 +251,7 @@ export type Caller = { name: string; scopes: ReadonlyArray<"read" | "operate" | 
 export type Certificate = { names: ReadonlyArray<string>; expiresAt: string };
 export type ChatAccount = { id: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin"> };
 export type ClientPathStatus = { id: string; number: number; link: VpnFeature; workingServers: ReadonlyArray<string>;
-    failingServers: ReadonlyArray<string> };
+    failingServers: ReadonlyArray<string>; reason: string | null };
 export type CloudAddress = { address: string; cloud: string; server: string | null; monthlyCents: number; currency: string | null;
     state: "in_use" | "orphaned" | "kept" | "deleting" };
 export type CloudCheck = { target: string; state: "ok" | "note" | "failed" | "unreachable"; message: string };

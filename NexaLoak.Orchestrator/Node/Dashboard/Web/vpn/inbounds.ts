@@ -20,7 +20,8 @@ const describe = ({ name, protocol, transport, security, port, apps, workingServ
   note(t("Apps: {apps}", { apps: apps.join(", ") || t("none") })),
   paths && paths.length > 1
     ? rows(paths.map(path =>
-      [[paragraph(english(path.link.detail ?? "")), health(path)], button(t("Remove"), () => removePath(name, path))]))
+      [[paragraph(english(path.link.detail ?? "")), health(path), path.reason && note(english(path.reason))],
+        button(t("Remove"), () => removePath(path.id, `${name}: ${path.link.detail ?? path.id}`))]))
     : health(paths?.find(path => path.link.works) ?? { workingServers, failingServers }),
 ];
 

@@ -1,4 +1,3 @@
-import type { ClientPathStatus } from "../api/schema.js";
 import { t } from "../texts/translate.js";
 import { dropdown, field, numberField } from "../ui/fields.js";
 import { forceFor } from "../ui/impact.js";
@@ -44,12 +43,12 @@ export const addReserves = () => ask({
   done: started,
 });
 
-export const removePath = (inbound: string, { id, link }: ClientPathStatus) => ask({
+export const removePath = (id: string, description: string) => ask({
   route: "POST /vpn/paths/remove",
   scope: "admin",
   title: t("Remove a path"),
   confirm: t("Roll out"),
   request: (_, previewed) => ({ id, ...forceFor(previewed?.impact) }),
-  preview: update => previewTemplate(update, [`${inbound}: ${link.detail ?? id}`]),
+  preview: update => previewTemplate(update, [description]),
   done: started,
 });

@@ -27,6 +27,9 @@ internal sealed record CheckedInbound(string Name, IPEndPoint EndPoint, JsonObje
     /// <summary>Whether it is one of the <see cref="PublishedPaths"/>, and not the inbound's own port and settings.</summary>
     public bool IsPath { get; init; }
 
+    /// <summary>The ID of a path after its inbound's first; otherwise <c>null</c>.</summary>
+    public string? PathId { get; init; }
+
     /// <summary>Whether the port may exist only on a NAT router, so that a refused connection proves nothing.</summary>
     public bool MayBeTranslated { get; init; }
 }

@@ -42,7 +42,7 @@ internal sealed class EndToEndCheck(
         [
             .. from result in round.Results
             where result.Stage != CheckStage.Unchecked
-            select new EndToEndResult(result.Inbound, result.Target, result.IsFailure ? result.Fault.ToString() : "")
+            select new EndToEndResult(round.LastingNameOf(result), result.Target, result.IsFailure ? result.Fault.ToString() : "")
             {
                 IsAdvisory = result.IsAdvisory,
             },
@@ -92,7 +92,7 @@ internal sealed class EndToEndCheck(
                 inbounds.Count == 0
                     ? new CheckRound([])
                     : await CheckAsync(inbounds, root["transport"], isXray, sampling, rotation, cancellationToken);
-            return round with { Results = [.. round.Results, .. skipped] };
+            return round with { Results = [.. round.Results, .. skipped], Checks = inbounds };
         }
         catch (OperatorException error)
         {

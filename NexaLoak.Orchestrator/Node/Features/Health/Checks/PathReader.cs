@@ -36,6 +36,7 @@ internal static class PathReader
                 new CheckedInbound(entry.CheckName, port, XrayOutbound.Of(local, tag: ""))
                 {
                     IsPath = true,
+                    PathId = entry.Source.Number > 1 ? entry.Source.ToId() : null,
                     MayBeTranslated = entry.IsProxied && paths.IsBehindNat,
                     IsReserve = entry.IsReserve,
                     IsDatagram = entry.IsDatagram,

@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -69,6 +70,7 @@ internal sealed class UserService(
                             names[0],
                             configurator.EngineOf(site.Node, fleet)
                         )
+                        .Where(server => !FurtherPaths.IsDead(fleet, server, time.GetUtcNow().ToUnixTimeMilliseconds()))
                         .Select(server => server.HasFixedHost ? server : server with { Host = names[0] }),
                 ];
 

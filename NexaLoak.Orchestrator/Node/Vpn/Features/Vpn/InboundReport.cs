@@ -125,13 +125,15 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
 
         ILookup<ServiceState, string> servers = InboundHealth.Of(fleet, entry.CheckName);
         string[] closed = [.. servers.SelectMany(names => names).Where(name => entry.IsClosedOn(fleet.PathsOf(name)))];
-        return new ClientPathStatus(
-            path.ToId(),
-            path.Number,
-            link,
-            [.. servers[ServiceState.Up].Except(closed)],
-            [.. servers[ServiceState.Down].Union(closed)]
-        );
+        string[] working = [.. servers[ServiceState.Up].Except(closed)];
+        string[] failing = [.. servers[ServiceState.Down].Union(closed)];
+        IEnumerable<string> reasons =
+            from server in failing.Length + working.Length > 0 ? failing : servers[ServiceState.Unknown]
+            from result in fleet.ChecksOf(server).Results
+            where result.Inbound == entry.CheckName && result.Stage is not CheckStage.None
+            select result.Detail;
+        string? reason = reasons.FirstOrDefault() ?? (closed.Length > 0 ? $"port {entry.PortName} is closed from outside" : null);
+        return new ClientPathStatus(path.ToId(), path.Number, link, working, failing, reason);
     }
 
     private VpnFeature Subscription()

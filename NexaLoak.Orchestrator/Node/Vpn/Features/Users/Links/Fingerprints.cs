@@ -31,7 +31,7 @@ internal static class Fingerprints
         (name, entry) switch
         {
             ("android" or "360", not { Security: "tls", Flow: "" }) => "lacks TLS 1.3",
-            ("randomized", { Security: "reality" }) => "often draws a handshake that REALITY rejects",
+            ("randomized", _) => "often draws a handshake that fails",
             _ => null,
         };
 }

@@ -66,6 +66,8 @@ internal static class PathSettings
             { Fingerprint: not null } or { Fragment: not null } when !entry.HasFingerprint =>
                 "a fingerprint or a fragment needs TLS or REALITY over TCP. Remove it from the path",
             { Fingerprint: { } name } when Fingerprints.FlawOf(name, entry) is { } flaw => $"the fingerprint {name} {flaw}. Choose another",
+            { Fragment.IsTooSlow: true } =>
+                $"with this fragment, a handshake would take more than {TlsFragment.MaxSeconds} s. Choose larger pieces or shorter pauses",
             { Host: not null }
             or { Path: not null } when entry is { Network: "tcp" or "kcp" or "quic" or "hysteria", HeaderType: not "http" } =>
                 "this transport sends no HTTP request. Remove \"host\" and \"path\"",

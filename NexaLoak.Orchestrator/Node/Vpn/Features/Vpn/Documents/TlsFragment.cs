@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -10,6 +11,15 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 /// <param name="Packets">Which writes are split, or <c>tlshello</c>.</param>
 internal sealed partial record TlsFragment(string Length, string Delay, string Packets)
 {
+    /// <summary>After this time, apps and servers give up on a handshake.</summary>
+    public const int MaxSeconds = 10;
+
+    // Of a browser without post-quantum keys.
+    private const int SmallestHelloBytes = 512;
+
+    /// <summary>Whether even the smallest handshake would take longer than <see cref="MaxSeconds"/>.</summary>
+    public bool IsTooSlow => SmallestHelloBytes / AverageOf(Length) * AverageOf(Delay) > MaxSeconds * TimeSpan.MillisecondsPerSecond;
+
     /// <summary>Reads <c>LENGTH,DELAY[,PACKETS]</c>, as Marzban writes it; <c>null</c> if the text is invalid.</summary>
     public static TlsFragment? Parse(string text) =>
         Syntax().IsMatch(text) && text.Split(',') is var parts ? new(parts[0], parts[1], parts.ElementAtOrDefault(2) ?? "tlshello") : null;
@@ -27,6 +37,8 @@ internal sealed partial record TlsFragment(string Length, string Delay, string P
         masks.Items("tcp").Add((JsonNode)new JsonObject { ["type"] = "fragment", ["settings"] = settings });
         return masks.ToJsonString();
     }
+
+    private static double AverageOf(string range) => range.Split('-').Average(number => int.Parse(number, CultureInfo.InvariantCulture));
 
     // Xray refuses a whole profile for a length or a packet number of zero.
     [GeneratedRegex(@"\A[1-9][0-9]{0,3}(-[1-9][0-9]{0,3})?,[0-9]{1,4}(-[0-9]{1,4})?(,(tlshello|[1-9][0-9]?(-[1-9][0-9]?)?))?\z")]

@@ -29,7 +29,10 @@ internal static class ClosedPaths
     /// <summary>One finding for each set of closed ports on servers that are in service.</summary>
     public static IEnumerable<Verdict> Findings(FleetData fleet, OfferedLink[] links) =>
         from node in Working(fleet)
-        let ports = Ordinary(links).Where(path => path.IsClosedOn(fleet.PathsOf(node.Name))).Select(path => path.PortName).Distinct()
+        let ports = Ordinary(links)
+            .Where(path => path.IsClosedOn(fleet.PathsOf(node.Name)) && !FurtherPaths.HasOwnPort(path))
+            .Select(path => path.PortName)
+            .Distinct()
         group node.Name by string.Join(", ", ports) into servers
         where servers.Key.Length > 0
         select new Verdict(
@@ -40,7 +43,20 @@ internal static class ClosedPaths
             Message.Of("open_path_port", $"Start the reverse proxy if there is one, and open the port, also at the hosting company.")
         );
 
-    private static IEnumerable<FleetNode> Working(FleetData fleet) =>
+    /// <summary>What the operator must do before any user can escape a freeze over UDP; <c>null</c> if users already can.</summary>
+    public static Message? RemedyForUdp(FleetData fleet, OfferedLink[] links) =>
+        links.Select(link => link.Server!).Where(path => path.IsDatagram).ToArray() switch
+        {
+            [] => Message.Of("add_udp_path", $"First add Hysteria2 with {Advised.AddReserves():add}, and open its UDP port."),
+            var paths when paths.All(path => Working(fleet).All(node => path.IsClosedOn(fleet.PathsOf(node.Name)))) => Message.Of(
+                "open_udp_path",
+                $"First open port {paths[0].PortName:port}, also at the hosting company. Until then, subscriptions have no Hysteria2."
+            ),
+            _ => null,
+        };
+
+    /// <summary>The servers that are in service and run an engine.</summary>
+    public static IEnumerable<FleetNode> Working(FleetData fleet) =>
         fleet.Nodes.Values.Where(node => fleet.Server(node) is { Works: true, RunsEngine: true });
 
     // Where every path is a reserve, none has another to fall back on.

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
@@ -18,6 +19,13 @@ internal static class PathEditor
     public static JsonObject Add(AccessSetup setup, PathRequest request)
     {
         JsonObject path = ToJson(request);
+        if (IsLocal(HostOf(request.Address)) && !IsLocal(setup.Address))
+        {
+            throw OperatorException.Invalid(
+                "address: an app would connect to its own device. Give the public address of the proxy or CDN."
+            );
+        }
+
         JsonObject root = Parse(setup);
         Dictionary<string, JsonObject> inbounds = Find(root, setup, request.Inbound);
         OfferedLink[] links = Try(setup, request.Inbound, path);
@@ -37,19 +45,19 @@ internal static class PathEditor
             );
         }
 
-        foreach (OfferedLink link in ClientCore.All.Select(core => Array.Find(usable, one => core.CanUse(one.Server!)) ?? usable[0]))
-        {
-            Append(inbounds[link.Inbound], path);
-        }
+        OfferedLink[] chosen = [.. ClientCore.All.Select(core => Array.Find(usable, one => core.CanUse(one.Server!)) ?? usable[0])];
+        RequireNewLink(setup, chosen);
+        Array.ForEach(chosen, link => Append(inbounds[link.Inbound], path));
 
         return root;
     }
 
-    /// <summary>A line with the ID of each path that a changed config adds. The list of paths has them only after the rollout.</summary>
-    public static IEnumerable<string> DescribeAdded(AccessSetup setup, JsonObject changed) =>
-        LinksOf(setup with { Template = changed.ToJsonString(ReadableJson.Options) })
-            .ExceptBy(LinksOf(setup).Select(link => link.Path.ToId()), link => link.Path.ToId())
-            .Select(link => $"New path of the inbound {link.Inbound}. To undo it, run 'nexaloak vpn paths remove {link.Path.ToId()}'.");
+    /// <summary>The paths that a changed config adds.</summary>
+    public static OfferedLink[] Added(AccessSetup setup, JsonObject changed) =>
+        [
+            .. LinksOf(setup with { Template = changed.ToJsonString(ReadableJson.Options) })
+                .ExceptBy(LinksOf(setup).Select(link => link.Path.ToId()), link => link.Path.ToId()),
+        ];
 
     /// <summary>Whether any active user was given a path.</summary>
     public static bool IsGivenOut(AccessSetup stable, string id, long nowUnixMs) =>
@@ -94,12 +102,29 @@ internal static class PathEditor
             : throw OperatorException.Invalid("The path differs in nothing. Give an SNI, a fingerprint, a fragment, an address or a port.");
     }
 
+    private static bool IsLocal(string host) =>
+        host is "localhost" or "0.0.0.0" or "::" || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
+
     // Anything else stays as typed, for the check of the config.
     private static string HostOf(string? typed) => DomainName.TryParse(typed ?? "", out string name) ? name : typed?.Trim() ?? "";
 
-    // With ordinary TLS, apps check that the certificate has the SNI.
+    // With ordinary TLS, apps check that the certificate has the SNI. A CDN has one for its own address.
     private static bool CanHaveName(ClientServer entry, IReadOnlyList<string> names) =>
-        entry is { Security: "reality" } or { Source.ServerName: null } or { Source.Address: not null } || names.Contains(entry.ServerName);
+        entry is { Security: "reality" } or { Source.ServerName: null } || names.Append(entry.Source.Address).Contains(entry.ServerName);
+
+    // Repeating a command is no mistake, so a path is not compared with itself.
+    private static void RequireNewLink(AccessSetup setup, OfferedLink[] added)
+    {
+        OfferedLink[] known = OfferedPaths.Of(setup);
+        if (added.All(link => known.Any(other => other.Path.ToId() != link.Path.ToId() && UntitledLink(other) == UntitledLink(link))))
+        {
+            throw OperatorException.Invalid(
+                $"The inbound {added[0].Inbound} already has a path with these settings. See 'nexaloak vpn paths'."
+            );
+        }
+
+        static string UntitledLink(OfferedLink link) => ClientLinks.Of(link.Server! with { Title = "" });
+    }
 
     private static OfferedLink[] Try(AccessSetup setup, string? inbound, JsonObject path)
     {

@@ -48,14 +48,18 @@ internal static class PathOperations
 
     private static async Task<VpnTemplateUpdateResponse> AddAsync(PathRequest request, RequestContext context)
     {
-        string[] added = [];
+        OfferedLink[] added = [];
         VpnTemplateUpdateResponse update = await EditAsync(request, context, With);
-        return update with { Notes = [.. update.Notes ?? [], .. added] };
+        return update with
+        {
+            Inbounds = [.. (update.Inbounds ?? []).Where(inbound => added.Any(link => link.Inbound == inbound.Name))],
+            Notes = [.. update.Notes ?? [], .. AddedPathText.Of(added)],
+        };
 
         JsonObject With(AccessSetup setup)
         {
             JsonObject changed = PathEditor.Add(setup, request);
-            added = [.. PathEditor.DescribeAdded(setup, changed)];
+            added = PathEditor.Added(setup, changed);
             return changed;
         }
     }

@@ -25,7 +25,7 @@ internal static class PathReview
         IEnumerable<IGrouping<string, string>> closed =
             from node in servers
             let ports = links
-                .Where(link => link.Server!.IsReserve && IsClosed(node, link))
+                .Where(link => link.Server!.IsReserve && IsClosed(node, link) && !FurtherPaths.HasOwnPort(link.Server))
                 .Select(link => link.Server!.PortName)
                 .Distinct()
                 .ToArray()

@@ -19,13 +19,12 @@ internal sealed class PathStatus(OfferedPaths paths) : IStatusSource
             return own;
         }
 
-        own = own with { ArePathsUntested = links.All(link => PathReview.LeadsOutside(fleet, link)) };
-        return fleet.Paths.Values.Any(server => !server.ReserveUsers.IsEmpty || !server.ClosedPorts.IsEmpty)
-            ? own with
-            {
-                BlockedPath = PathReview.BlockedPath(fleet, links),
-                ClosedPaths = [.. ClosedPaths.Findings(fleet, links)],
-            }
-            : own;
+        return own with
+        {
+            ArePathsUntested = links.All(link => PathReview.LeadsOutside(fleet, link)),
+            BlockedPath = PathReview.BlockedPath(fleet, links),
+            PathFindings = [.. ClosedPaths.Findings(fleet, links), .. FurtherPaths.Findings(fleet, links, own.NowUnixMs)],
+            RemedyForUdp = ClosedPaths.RemedyForUdp(fleet, links),
+        };
     }
 }
