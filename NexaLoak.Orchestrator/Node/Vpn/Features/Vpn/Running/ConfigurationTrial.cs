@@ -7,17 +7,21 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 /// Gives the service another configuration. The last one stays on the disk until the service has stayed up with the new one: a node that ends before goes back to it
 /// at its next start. A candidate's trial lasts until the fleet knows that it has passed its checks.
 /// </summary>
-internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, EngineSupervisor service)
+internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, EngineSupervisor service, TimeProvider time)
 {
     // An engine accepts a port that is taken and an address that is another server's, and ends when it comes to listen there.
     private static readonly TimeSpan Probation = TimeSpan.FromSeconds(3);
 
+    // The engine may have exited for another reason, so a failed configuration gets one more trial.
+    private static readonly TimeSpan SecondTrialDelay = TimeSpan.FromMinutes(3);
+
     private readonly string _last = Path.Combine(site.DataDirectory, "vpn-last.json");
 
-    // It is not tried again while the restored engine keeps running: that would cut the users' connections each time. If that engine
+    // Otherwise it is not tried while the restored engine keeps running: that would cut the users' connections each time. If that engine
     // exits too, the configuration may not have been the cause.
     private (string Configuration, string Why) _failed = ("", "");
     private int _restoredRun;
+    private long? _firstFailure;
 
     /// <summary>Whether the last configuration is still on the disk, because a trial has not ended.</summary>
     public bool IsOpen => File.Exists(_last);
@@ -52,7 +56,8 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
             return null;
         }
 
-        if (Core(configuration) == _failed.Configuration && service.Runs <= _restoredRun)
+        bool hasFailed = Core(configuration) == _failed.Configuration;
+        if (hasFailed && service.Runs <= _restoredRun && !(_firstFailure is { } at && time.GetElapsedTime(at) >= SecondTrialDelay))
         {
             return _failed.Why;
         }
@@ -70,7 +75,7 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
             bool wasStarted = service.Runs != runs;
             if (wasStarted)
             {
-                _failed = (Core(configuration), end);
+                (_failed, _firstFailure) = ((Core(configuration), end), hasFailed ? null : time.GetTimestamp());
             }
 
             await GoBackAsync(stopping);
@@ -103,7 +108,8 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     }
 
     // What the service has to be started again for.
-    private string Core(EngineConfiguration configuration) => site.UsersSocket.Length > 0 ? configuration.WithoutUsers : Hash(configuration);
+    private string Core(EngineConfiguration configuration) =>
+        site.UsersSocket.Length > 0 ? configuration.WithoutUsers : Hash(configuration);
 
     private static EngineConfiguration? Read(string file) => File.Exists(file) ? EngineConfiguration.In(file) : null;
 
