@@ -160,6 +160,7 @@ internal sealed partial class ProcessSupervisor(
     /// <returns>The failure; <c>null</c> if a request has arrived first.</returns>
     private async Task<(string Reason, TimeSpan RunTime)?> TryRunAsync(CancellationToken cancellationToken)
     {
+        bool hasStarted = false;
         try
         {
             ProgramState state = await program.InspectAsync(cancellationToken);
@@ -179,6 +180,7 @@ internal sealed partial class ProcessSupervisor(
             }
 
             _current?.Handled.TrySetResult();
+            hasStarted = true;
             string? exit = await RaceAsync(
                 cancellationToken,
                 WaitForHangAsync,
@@ -193,9 +195,9 @@ internal sealed partial class ProcessSupervisor(
         {
             cancellationToken.ThrowIfCancellationRequested();
 
-            // An outdated process may still be running.
+            // An outdated process may still be running. A crash can also show as a failed command, before the exit is noticed.
             _needsRestart = true;
-            return (error.Message, TimeSpan.Zero);
+            return (error.Message, hasStarted ? RunTime : TimeSpan.Zero);
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
