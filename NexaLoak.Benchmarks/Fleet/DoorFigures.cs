@@ -31,7 +31,7 @@ internal static class DoorFigures
         var door = new IPEndPoint(IPAddress.Loopback, FreePorts.Find([IPAddress.Loopback], count: 1)[0]);
         using var keeper = new EdgeSupervisor(new EdgeSettings(door, "/usr/sbin/haproxy", 1_000_000), scratch.Path, launcher, new FleetState(), TimeProvider.System, NullLogger<EdgeSupervisor>.Instance);
         await keeper.StartAsync(CancellationToken.None);
-        await UseAsync(keeper.Socket, ((IPEndPoint)backend.LocalEndpoint).Port);
+        await UseAsync(keeper, ((IPEndPoint)backend.LocalEndpoint).Port);
 
         byte[] hello = await HelloAsync();
         int pid = int.Parse((await File.ReadAllTextAsync(Path.Combine(scratch.Path, "haproxy.pid"))).Split(' ')[0], CultureInfo.InvariantCulture);
@@ -59,13 +59,14 @@ internal static class DoorFigures
     private static int Number(string[] args, string name, int usual) =>
         Array.IndexOf(args, name) is >= 0 and var place && place + 1 < args.Length ? int.Parse(args[place + 1], CultureInfo.InvariantCulture) : usual;
 
-    private static async Task UseAsync(EdgeSocket socket, int port)
+    private static async Task UseAsync(EdgeSupervisor proxy, int port)
     {
         while (true)
         {
             try
             {
-                await socket.AskAsync(string.Create(CultureInfo.InvariantCulture, $"set server all/place1 addr 127.0.0.1 port {port}; set server all/place1 state ready"), CancellationToken.None);
+                await proxy.AskAsync(
+                    $"set server all/place1 addr 127.0.0.1 port {port}; set server all/place1 state ready", CancellationToken.None);
                 return;
             }
             catch (SocketException)

@@ -23,7 +23,12 @@ internal static class TestDataPlaneCommand
         var compare = new Command("compare", "Run the same tests in two data planes.") { Running, Installed, Directories };
         var probe = new Command("probe", "Check that this process has the rights of an engine.") { Port, Directories };
         compare.SetAction(CompareAsync);
-        probe.SetAction(arguments => SandboxProbe.Run(arguments.GetValue(Port), arguments.GetValue(Directories) ?? []));
+        probe.SetAction(arguments =>
+            SandboxProbe.Run(
+                arguments.GetValue(Port),
+                DataPlaneUser.OwnRoot is { } root ? [Path.Combine(root, DataPlaneUser.Sockets)] : arguments.GetValue(Directories) ?? []
+            )
+        );
         compare.Hidden = probe.Hidden = true;
         return new Command(Name, "Test a new data plane. Only the package runs this.") { Hidden = true, Subcommands = { compare, probe } };
     }
@@ -34,9 +39,10 @@ internal static class TestDataPlaneCommand
         listener.Start();
         string port = ((IPEndPoint)listener.LocalEndpoint).Port.ToString(CultureInfo.InvariantCulture);
         string[] directories = arguments.GetValue(Directories) ?? [];
+        ISharedFiles? files = DataPlaneUser.FilesFor(arguments.GetRequiredValue(Running));
         bool needsRestart = await DataPlaneComparison.NeedsRestartAsync(
-            new DataPlaneClient(arguments.GetRequiredValue(Running)),
-            new DataPlaneClient(arguments.GetRequiredValue(Installed)),
+            new DataPlaneClient(arguments.GetRequiredValue(Running)) { Files = files },
+            new DataPlaneClient(arguments.GetRequiredValue(Installed)) { Files = files },
             [.. ThisProgram.Command, Name, "probe", port, .. directories],
             directories
         );

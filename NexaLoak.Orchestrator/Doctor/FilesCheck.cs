@@ -45,7 +45,7 @@ internal sealed class FilesCheck(NodeUnit unit, ChildLauncher launcher) : IDocto
 
     private static string[] List(string directory, bool recursive) => Directory.Exists(directory)
         ? [.. Directory.GetFileSystemEntries(directory, "*", new EnumerationOptions { RecurseSubdirectories = recursive })
-            .Where(path => Path.GetFileName(path) != "lost+found")]
+            .Where(path => Path.GetFileName(path) != "lost+found" && !path.EndsWith(".sock", StringComparison.Ordinal))]
         : [];
 
     private static string[] Describe(string verb, string[] paths) => paths.Length == 0

@@ -74,7 +74,7 @@ stop_panel() {
     fi
 }
 
-engine_runs() { grep -qszx '/var/lib/nexaloak/vpn[.]json' /proc/[0-9]*/cmdline; }
+engine_runs() { grep -qszxE '(/run/nexaloak-data-plane/files/engine)?/var/lib/nexaloak/vpn[.]json' /proc/[0-9]*/cmdline; }
 
 # give_back NODE: stops the fleet's engine, and starts the panel.
 give_back() {

@@ -89,7 +89,11 @@ public sealed class DataPlaneTests
         _world = await World.StartAsync();
         Server[] servers = await Task.WhenAll(FirstFleet.Servers.Select(_world.ServerAsync));
         (_n1, _n2, _n3) = (servers[0], servers[1], servers[2]);
-        await Task.WhenAll(ReleasedPackaging.InstallAsync(_n1, "v2ray", "haproxy"), _n2.InstallAsync("v2ray"), _n3.InstallAsync("v2ray"));
+        await Task.WhenAll(
+            ReleasedPackaging.InstallAsync(_n1, ReleasedPackaging.WithoutDataPlane, "v2ray", "haproxy"),
+            _n2.InstallAsync("v2ray"),
+            _n3.InstallAsync("v2ray")
+        );
         await Task.WhenAll(
             Servers.Select(server =>
                 server.WriteAsync("/etc/systemd/system/nexaloak-upgrade.service.d/quick.conf", "[Service]\nEnvironment=NEXALOAK_STEADY=3\n")
@@ -186,16 +190,16 @@ public sealed class DataPlaneTests
         _world.Report("vpn stop and removal stop the engine");
         await _n1.RunAsync("nexaloak vpn stop n2; nexaloak remove n3 --wait 0");
         await _n2.WaitAsync($"test -z \"$({Listeners})\"");
-        await _n3.WaitAsync("! pgrep -a -u nexaloak");
+        await _n3.WaitAsync("! pgrep -a -u nexaloak,nexaloak-vpn");
         await _n1.WaitAsync("nexaloak vpn start n2");
         Assert.That(await clients[1].LoadPageAsync(), Is.EqualTo(_n2.Address));
 
         _world.Report("a rollback to the released package and uninstalling leave no process in the data plane");
         await _n1.RunAsync($"dpkg -i {ReleasedPackaging.Package}");
         Assert.That(await clients[0].LoadPageAsync(), Is.EqualTo(_n1.Address));
-        Assert.That(await _n1.RunAsync("ps -u nexaloak -o unit= | sort -u"), Is.EqualTo("nexaloak.service\n"));
+        Assert.That(await _n1.RunAsync("ps -u nexaloak,nexaloak-vpn -o unit= | sort -u"), Is.EqualTo("nexaloak.service\n"));
         await _n2.RunAsync("apt-get remove nexaloak");
-        Assert.That((await _n2.TryAsync("pgrep -a -u nexaloak; ls -d /run/nexaloak*")).Text, Is.Empty);
+        Assert.That((await _n2.TryAsync("pgrep -a -u nexaloak,nexaloak-vpn; ls -d /run/nexaloak*")).Text, Is.Empty);
     }
 
     private async Task EndDownloadsAsync()

@@ -30,7 +30,7 @@ public sealed class FirstUpgradeTests
     {
         await using World world = await World.StartAsync();
         Server n1 = await world.ServerAsync("n1");
-        await ReleasedPackaging.InstallAsync(n1, "v2ray");
+        await ReleasedPackaging.InstallAsync(n1, ReleasedPackaging.WithoutDataPlane, "v2ray");
         using VpnClient client = await SingleVoter.SetUpAsync(world);
 
         await StartBrokenUpgradeAsync(n1);

@@ -57,7 +57,7 @@ internal sealed class PanelServer(World world, Server server, Server workstation
     /// <summary>Waits until the panel's Xray, or the fleet's, is the only one on port 443.</summary>
     public Task WaitForOwnerAsync(bool isFleet) =>
         server.WaitAsync(
-            $"""[ "$(ps -o user= -p "$(ss -Hltnp 'sport = 443' | grep -oP 'pid=\K\d+')")" = {(isFleet ? "nexaloak" : "root")} ]"""
+            $"""[ "$(stat -c %U "/proc/$(ss -Hltnp 'sport = 443' | grep -oP 'pid=\K\d+')")" = {(isFleet ? "nexaloak-vpn" : "root")} ]"""
         );
 
     public void Dispose() => Array.ForEach(Clients, client => client.Dispose());

@@ -13,7 +13,7 @@ public sealed class RootUnitTests
     {
         await using World world = await World.StartAsync();
         Server n1 = await world.ServerAsync("n1");
-        await ReleasedPackaging.InstallAsync(n1, "nftables");
+        await ReleasedPackaging.InstallAsync(n1, ReleasedPackaging.WithoutDataPlane, "nftables");
         await n1.InstallAsync();
 
         world.Report("a burst, after the data directory was replaced as for a rejoin");

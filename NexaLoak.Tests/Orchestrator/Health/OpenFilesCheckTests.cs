@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Processes;
 using NUnit.Framework;
 
@@ -18,9 +19,10 @@ public sealed class OpenFilesCheckTests
         await using ChildProcess engine = await launcher.StartAsync("The engine", ["bash", "-c", script]);
         await Eventually.Holds(() => engine.LastLines.Contains("ready"), "the files are open");
 
-        Assert.That(OpenFilesCheck.Run(engine.Pid), isReported ? Does.Contain("limit of 100 open files") : Is.Empty);
+        var open = new ChildConnections(engine, ChildConnections.ReadPorts("{}"), TimeProvider.System);
+        Assert.That(OpenFilesCheck.Run(engine.Pid, open.CountOpenFiles), isReported ? Does.Contain("limit of 100 open files") : Is.Empty);
 
         await engine.KillAsync();
-        Assert.That(OpenFilesCheck.Run(engine.Pid), Is.Empty);
+        Assert.That(OpenFilesCheck.Run(engine.Pid, open.CountOpenFiles), Is.Empty);
     }
 }

@@ -26,6 +26,8 @@ internal sealed class ListedConnections : IEngineConnections
 
     public TimeSpan SinceLastRequest { get; set; }
 
+    public int CountOpenFiles() => 0;
+
     public CpuTime ReadCpuTime() => StarvedBy is { } clock ? Cpu with { Waiting = clock.GetElapsedTime(0) } : Cpu;
 
     public Task<TimeSpan> SinceLastRequestAsync() => IsLate ? new TaskCompletionSource<TimeSpan>().Task : Task.FromResult(SinceLastRequest);

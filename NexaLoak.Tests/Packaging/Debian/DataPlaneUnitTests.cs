@@ -3,19 +3,20 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Packaging.Debian;
 
-/// <summary>The engine has the same rights in the data plane as it has as a child of the node.</summary>
+/// <summary>The data plane has the restrictions of the node, and a user of its own.</summary>
 public sealed class DataPlaneUnitTests
 {
     [Test]
     public void The_data_plane_has_the_sandbox_of_the_node()
     {
         Assert.That(Sandbox(NodeUnit.Name), Does.Contain("MemorySwapMax=0").And.Contain("ProtectSystem=strict"));
-        Assert.That(Sandbox(DataPlaneClient.Unit), Is.EqualTo(Sandbox(NodeUnit.Name)));
+        Assert.That(Sandbox(NodeUnit.Name).Except(Sandbox(DataPlaneClient.Unit)), Has.One.Items.And.All.StartsWith("ReadWritePaths="));
+        Assert.That(File.ReadLines(Path.Combine(DebianPackage.Sources, DataPlaneClient.Unit)), Does.Contain($"User={DataPlaneUser.Name}"));
 
         static string[] Sandbox(string unit) =>
             [
                 .. File.ReadLines(Path.Combine(DebianPackage.Sources, unit))
-                    .SkipWhile(line => line != "User=nexaloak")
+                    .SkipWhile(line => !line.StartsWith("LimitNOFILE=", StringComparison.Ordinal))
                     .TakeWhile(line => line != "[Install]")
                     .Where(line => line is not ("" or ['#', ..]) && !line.StartsWith("Environment=", StringComparison.Ordinal)),
             ];

@@ -44,6 +44,7 @@ public sealed class DebianPackageTests
                 "./usr/lib/systemd/system/nexaloak-upgrade.service",
                 "./usr/lib/systemd/system/nexaloak-vpn@.path",
                 "./usr/lib/systemd/system/nexaloak-vpn@.service",
+                "./usr/lib/tmpfiles.d/nexaloak.conf",
                 "./usr/share/bash-completion/completions/nexaloak",
                 "./usr/share/doc/nexaloak/copyright",
                 "./usr/share/doc/nexaloak/THIRD-PARTY-NOTICES.txt",

@@ -82,6 +82,8 @@ internal sealed class EngineEndpoints(Timeline timeline, Machine machine)
         return hasUsers;
     }
 
+    public int CountOpenFiles() => 0;
+
     public CpuTime ReadCpuTime() => _cpu;
 
     public Task<TimeSpan> SinceLastRequestAsync() =>

@@ -35,7 +35,7 @@ internal static class EdgeOperations
 
         try
         {
-            string statistics = await proxy.Socket.AskAsync("show stat", context.Cancellation);
+            string statistics = await proxy.AskAsync("show stat", context.Cancellation);
             return context.Page(
                 request,
                 EdgeUse.Read(statistics, context.Fleet),

@@ -24,19 +24,19 @@ internal sealed partial class EdgeSupervisor(
 
     private readonly string _map = Path.Combine(folder, "countries.map");
     private readonly ChildRecord _record = new(Path.Combine(folder, "haproxy.pid"));
-    private readonly ProcessSlot _slot = new(Title, launcher, dataPlane, DataPlaneClient.EdgeProxy);
+    private readonly string _socket = Path.Combine(folder, "edge.sock");
     private readonly ILogger _logger = logger;
 
     // The table that HAProxy had when it was adopted; null for a new process.
     private EdgeTable? _adopted;
 
-    /// <summary>The running HAProxy.</summary>
-    public EdgeSocket Socket { get; } = new(Path.Combine(folder, "edge.sock"));
+    /// <summary>HAProxy's process.</summary>
+    public IProcessSlot Slot { private get; init; } = new ProcessSlot(Title, launcher, dataPlane, DataPlaneClient.EdgeProxy);
 
     /// <summary>Why this node must not run it; <c>null</c> if it may. The controller is then degraded, which the status shows.</summary>
     public string? Refusal { get; init; }
 
-    Func<CancellationToken, Task> ISupervisedProgram.Probe => token => Socket.AskAsync("show info", token);
+    Func<CancellationToken, Task> ISupervisedProgram.Probe => token => AskAsync("show info", token);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
@@ -51,31 +51,36 @@ internal sealed partial class EdgeSupervisor(
         base.Dispose();
     }
 
+    /// <summary>Gives the running HAProxy a command, and returns its answer.</summary>
+    /// <exception cref="SocketException">It does not run, or not yet.</exception>
+    public Task<string> AskAsync(string command, CancellationToken cancellationToken) => Slot.AskAsync(_socket, command, cancellationToken);
+
     async Task<ProgramState> ISupervisedProgram.InspectAsync(CancellationToken cancellationToken)
     {
-        _adopted = await _slot.RunsWithAsync(Identify()) ? await ReadTableAsync(cancellationToken) : null;
+        _adopted = await Slot.RunsWithAsync(Identify()) ? await ReadTableAsync(cancellationToken) : null;
         return _adopted is null ? ProgramState.NeedsStart : ProgramState.Current;
     }
 
     async Task ISupervisedProgram.LaunchAsync(CancellationToken cancellationToken)
     {
         _adopted = null;
-        await _slot.StopAsync();
+        await Slot.StopAsync();
         PrivateFile.CreateFolder(folder);
         string file = Path.Combine(folder, "haproxy.cfg");
         await File.WriteAllTextAsync(_map, "", cancellationToken);
         await File.WriteAllTextAsync(file, Configuration(), cancellationToken);
         await _record.EndAsync(cancellationToken);
-        await _slot.StartAsync([settings.Program, "-db", "-f", file], Identify());
+        var files = new ProgramFiles(file) { Readable = [settings.Program, _map], OwnSockets = [_socket] };
+        await Slot.StartAsync([settings.Program, "-db", "-f", file], files, Identify());
     }
 
-    Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => _slot.StopAsync();
+    Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => Slot.StopAsync();
 
-    Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => _slot.WaitForExitAsync(cancellationToken);
+    Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => Slot.WaitForExitAsync(cancellationToken);
 
     async Task ISupervisedProgram.OnRunningAsync(CancellationToken cancellationToken)
     {
-        _record.Write(_slot.Pid);
+        _record.Write(Slot.Pid);
         LogOpen(settings.Listen.ToString());
         if (_adopted is not null && raft is not null)
         {
@@ -97,9 +102,9 @@ internal sealed partial class EdgeSupervisor(
         Refusal is null ? Supervisor.SuperviseAsync(cancellationToken) : throw new OperatorException(Refusal);
 
     /// <inheritdoc/>
-    protected override Task ShutDownAsync() => _slot.ReleaseAsync();
+    protected override Task ShutDownAsync() => Slot.ReleaseAsync();
 
-    private string Configuration() => EdgeConfiguration.Write(settings, Path.Combine(folder, "edge.sock"), _map);
+    private string Configuration() => EdgeConfiguration.Write(settings, _socket, _map);
 
     private string Identify() => $"{settings.Program}\n{Configuration()}";
 
@@ -108,7 +113,7 @@ internal sealed partial class EdgeSupervisor(
         EdgeTable next = table.Follow(state.View.Fleet);
         foreach (string command in table.CommandsTo(next, _map))
         {
-            string answer = await Socket.AskAsync(command, cancellationToken);
+            string answer = await AskAsync(command, cancellationToken);
             if (answer.Contains("No such", StringComparison.Ordinal) || answer.Contains("nvalid", StringComparison.Ordinal))
             {
                 throw new OperatorException($"HAProxy rejected '{command}': {answer}");
@@ -125,8 +130,9 @@ internal sealed partial class EdgeSupervisor(
         try
         {
             return EdgeTableReader.Parse(
-                await Socket.AskAsync("show servers state", either.Token),
-                settings.IsEntry ? "" : await Socket.AskAsync($"show map {_map}", either.Token));
+                await AskAsync("show servers state", either.Token),
+                settings.IsEntry ? "" : await AskAsync($"show map {_map}", either.Token)
+            );
         }
         catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
         {

@@ -15,7 +15,7 @@ internal sealed class EntryCheck(EdgeSupervisor proxy, FleetState state) : IEntr
     {
         try
         {
-            string statistics = await proxy.Socket.AskAsync("show stat", cancellationToken);
+            string statistics = await proxy.AskAsync("show stat", cancellationToken);
             return EdgeUse.Read(statistics, state.View.Fleet).Any(exit => exit.State == "UP")
                 ? Passed
                 : Passed with

@@ -1,5 +1,8 @@
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Processes;
 
@@ -11,7 +14,7 @@ internal sealed partial class RelayEnd(
     bool isEntry,
     string folder,
     IVpnEngine engine,
-    ChildLauncher launcher,
+    Func<string, IProcessSlot> createSlot,
     RelayReporter reporter,
     TimeProvider time,
     ILogger logger
@@ -22,14 +25,18 @@ internal sealed partial class RelayEnd(
 
     private static readonly TimeSpan PortRetryDelay = TimeSpan.FromSeconds(1);
 
-    private readonly ProcessSlot _slot = new("The relay", launcher);
+    private readonly IProcessSlot _slot = createSlot(NameOf(relay, isEntry));
+    private readonly string _probeSocket = $"nexaloak-relay-{Guid.NewGuid():N}";
 
     /// <summary>Degraded while the process keeps crashing, or its tunnels cannot be watched.</summary>
     public ControllerHealth Health { get; } = new(time);
 
     public string Title => $"The relay from {relay.Entry} to {relay.Exit}";
 
-    private string ConfigFile => Path.Combine(folder, $"relay-{relay.Number}-{(isEntry ? "entry" : "exit")}.json");
+    /// <summary>A working engine closes a connection without a request.</summary>
+    public Func<CancellationToken, Task> Probe => token => _slot.AskAsync($"\0{_probeSocket}", "", token);
+
+    private string ConfigFile => Path.Combine(folder, $"{NameOf(relay, isEntry)}.json");
 
     /// <summary>Keeps the process running until the token is cancelled, and then kills it.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -56,6 +63,7 @@ internal sealed partial class RelayEnd(
     {
         PrivateFile.CreateFolder(folder);
         var record = new ChildRecord(Path.ChangeExtension(ConfigFile, "pid"));
+        await _slot.StopAsync();
         await record.EndAsync(cancellationToken);
         for (int tries = 1; isEntry && EntryPorts.FindTaken(relay) is { } port; tries++)
         {
@@ -69,11 +77,11 @@ internal sealed partial class RelayEnd(
 
         (IReadOnlyList<string> command, bool isXray) = await engine.FindAsync(ConfigFile, cancellationToken);
         RelayKeys keys = RelayKeys.Of(relay, isXray);
-        string config = (
-            isEntry ? RelayConfiguration.OfEntry(relay, keys, isXray) : RelayConfiguration.OfExit(relay, keys, isXray)
-        ).ToJsonString();
+        JsonObject root = isEntry ? RelayConfiguration.OfEntry(relay, keys, isXray) : RelayConfiguration.OfExit(relay, keys, isXray);
+        root.Items("inbounds").Add((JsonNode)CheckAccess.LivenessInbound(_probeSocket));
+        string config = root.ToJsonString();
         PrivateFile.Replace(ConfigFile, config);
-        await _slot.StartAsync(command, config);
+        await _slot.StartAsync(command, EngineNeeds.Of(command, ConfigFile), config);
         record.Write(_slot.Pid);
     }
 
@@ -91,11 +99,14 @@ internal sealed partial class RelayEnd(
     public Task OnRunningAsync(CancellationToken cancellationToken)
     {
         LogRunning(relay.Entry, relay.Exit);
-        return isEntry ? new TunnelWatch(time, logger).RunAsync(relay, _slot.Pid, Health, cancellationToken) : Task.CompletedTask;
+        return isEntry ? new TunnelWatch(time, logger).RunAsync(relay, _slot, Health, cancellationToken) : Task.CompletedTask;
     }
 
     /// <inheritdoc/>
     public void OnStopped(string reason) => reporter.Failed(relay, reason);
+
+    private static string NameOf(Relay relay, bool isEntry) =>
+        $"{DataPlaneClient.RelayPrefix}{relay.Number}-{(isEntry ? "entry" : "exit")}";
 
     [LoggerMessage(LogLevel.Information, "The relay from {Entry} to {Exit} is running.")]
     private partial void LogRunning(string entry, string exit);

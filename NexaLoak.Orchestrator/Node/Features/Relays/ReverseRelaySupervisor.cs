@@ -15,15 +15,27 @@ namespace NexaLoak.Orchestrator.Features.Relays;
 /// <param name="state">What the fleet wants.</param>
 /// <param name="time">Paces the starts.</param>
 /// <param name="logger">Takes what an operator may want to know.</param>
+/// <param name="dataPlane">Runs the program instead, if there is one.</param>
 internal sealed class ReverseRelaySupervisor(
-    string folder, IVpnEngine engine, ChildLauncher launcher, RelayReporter reporter, IRaft raft, FleetState state,
-    TimeProvider time, ILogger<ReverseRelaySupervisor> logger)
-    : Controller(time, logger)
+    string folder,
+    IVpnEngine engine,
+    ChildLauncher launcher,
+    RelayReporter reporter,
+    IRaft raft,
+    FleetState state,
+    TimeProvider time,
+    ILogger<ReverseRelaySupervisor> logger,
+    DataPlaneLocator? dataPlane = null
+) : Controller(time, logger)
 {
     private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<Relay, (RelayEnd Process, CancellationTokenSource End, Task Run)> _ends = [];
     private readonly ILogger _logger = logger;
+
+    /// <summary>Gives the process for an end, by its name.</summary>
+    public Func<string, IProcessSlot> CreateSlot { private get; init; } =
+        name => new ProcessSlot("The relay", launcher, dataPlane?.Client, name);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Relays, HealthInterval);
@@ -35,14 +47,15 @@ internal sealed class ReverseRelaySupervisor(
         FleetNode? self = fleet.NodeByRaftId(raft.Id.Value);
         Relay[] wanted =
         [
-            .. fleet.Relays.Relays.Values.Where(relay => relay.IsReverse && (relay.Entry == self?.Name || relay.Exit == self?.Name))
+            .. fleet
+                .Relays.Relays.Values.Where(relay => relay.IsReverse && (relay.Entry == self?.Name || relay.Exit == self?.Name))
                 .Select(Essence),
         ];
         await EndAsync([.. _ends.Keys.Where(known => _ends[known].Run.IsCompleted || !wanted.Any(relay => IsSame(relay, known)))]);
         foreach (Relay relay in wanted.Where(relay => !_ends.Keys.Any(known => IsSame(relay, known))))
         {
             var end = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
-            var process = new RelayEnd(relay, relay.Entry == self!.Name, folder, engine, launcher, reporter, Time, _logger);
+            var process = new RelayEnd(relay, relay.Entry == self!.Name, folder, engine, CreateSlot, reporter, Time, _logger);
             _ends.Add(relay, (process, end, WatchAsync(process.RunAsync(end.Token), end.Token)));
         }
 

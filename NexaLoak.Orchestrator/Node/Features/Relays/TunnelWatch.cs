@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet.Relays;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Relays;
 
@@ -16,7 +17,7 @@ internal sealed partial class TunnelWatch(TimeProvider time, ILogger logger)
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs until it is cancelled. Failures go to <paramref name="health"/>, and the first also to the log.</summary>
-    public async Task RunAsync(Relay relay, int enginePid, ControllerHealth health, CancellationToken cancellationToken)
+    public async Task RunAsync(Relay relay, IProcessSlot engine, ControllerHealth health, CancellationToken cancellationToken)
     {
         bool hasFailed = false;
         while (true)
@@ -24,12 +25,13 @@ internal sealed partial class TunnelWatch(TimeProvider time, ILogger logger)
             try
             {
                 HashSet<ulong> lost = [.. TcpTable.Read(relay.JoinPort).Where(IsLost).Select(tunnel => tunnel.Inode)];
-                if (lost.Count > 0 && EngineSockets.Break(enginePid, lost) > 0)
+                if (lost.Count > 0 && engine.EndConnections(lost) > 0)
                 {
                     LogClosed(relay.Exit);
                 }
             }
-            catch (Exception error) when (error is Win32Exception or IOException or InvalidDataException or UnauthorizedAccessException)
+            catch (Exception error)
+                when (error is Win32Exception or IOException or InvalidDataException or UnauthorizedAccessException or OperatorException)
             {
                 health.ReportTransient(error);
                 if (!hasFailed)

@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Processes;
 
 /// <summary>
 /// Controls programs in the data plane, a systemd unit that outlives the node. All methods throw <see cref="OperatorException"/> if the
-/// data plane refuses or does not answer. Thread-safe.
+/// data plane refuses or does not answer, and an I/O error if files cannot be shared. Thread-safe.
 /// </summary>
 /// <param name="path">The data plane's Unix socket. Connecting to it starts the unit.</param>
 internal sealed class DataPlaneClient(string path)
@@ -23,6 +23,9 @@ internal sealed class DataPlaneClient(string path)
 
     /// <summary>The name under which the node's TLS site runs.</summary>
     public const string Site = "site";
+
+    /// <summary>The start of the names under which the ends of relays run.</summary>
+    public const string RelayPrefix = "relay-";
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
@@ -40,6 +43,9 @@ internal sealed class DataPlaneClient(string path)
     /// <summary>How long a request may take.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>For a data plane that has a user of its own; <c>null</c> if this machine has none.</summary>
+    public ISharedFiles? Files { get; init; }
+
     /// <summary>Checks that this process may connect.</summary>
     public void RequireAccess() => Connect().Dispose();
 
@@ -47,27 +53,34 @@ internal sealed class DataPlaneClient(string path)
     public Task<DataPlaneReply> DescribeAsync(string program) =>
         SendAsync(new DataPlaneRequest { Action = DataPlaneAction.Describe, Program = program });
 
+    /// <summary>What the data plane says about itself. Unlike a description, this never makes an outdated one exit.</summary>
+    public Task<DataPlaneReply> DescribeItselfAsync() => SendAsync(new DataPlaneRequest { Action = DataPlaneAction.Wait });
+
     /// <summary>Starts a program with this process's environment, in place of the one with that name, and returns its process ID.</summary>
     /// <param name="program">Its name.</param>
     /// <param name="command">Its command line.</param>
     /// <param name="label">What <see cref="DescribeAsync"/> returns to a later node.</param>
-    /// <param name="engineConfiguration">For an engine, its configuration file.</param>
+    /// <param name="files">What it needs; <c>null</c> for nothing. A program with files must have been stopped.</param>
     /// <param name="environment">Variables to set in addition.</param>
     public async Task<int> StartAsync(
         string program,
         IReadOnlyList<string> command,
         string label,
-        string engineConfiguration = "",
+        ProgramFiles? files = null,
         IDictionary<string, string>? environment = null
     )
     {
+        string? config =
+            files is not null && Files is not null && (await DescribeItselfAsync()).NeedsSharedFiles
+                ? Files.Share(program, files)
+                : files?.Config;
         var request = new DataPlaneRequest
         {
             Action = DataPlaneAction.Start,
             Program = program,
-            Command = { command },
+            Command = { command.Select(word => word == files?.Config ? config! : word) },
             Label = label,
-            EngineConfiguration = engineConfiguration,
+            EngineConfiguration = program == Engine ? config ?? "" : "",
             Environment = { environment ?? new Dictionary<string, string>() },
         };
         foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
@@ -79,7 +92,11 @@ internal sealed class DataPlaneClient(string path)
     }
 
     /// <summary>Kills a program if it runs, and waits for its exit.</summary>
-    public Task StopAsync(string program) => SendAsync(new DataPlaneRequest { Action = DataPlaneAction.Stop, Program = program });
+    public async Task StopAsync(string program)
+    {
+        await SendAsync(new DataPlaneRequest { Action = DataPlaneAction.Stop, Program = program });
+        Files?.Withdraw(program);
+    }
 
     /// <summary>Stores bytes in memory for as long as this run of the program lasts.</summary>
     public Task SaveNoteAsync(string program, ByteString note) =>

@@ -1,12 +1,16 @@
 namespace NexaLoak.Orchestrator.Processes;
 
 /// <summary>Decides once whether this node runs the engine and HAProxy in the data plane, or as its own child processes.</summary>
-internal sealed partial class DataPlaneLocator
+internal sealed partial class DataPlaneLocator : IDisposable
 {
     // Only the package's unit sets it, so demos and nodes that are started by hand leave the machine's data plane alone.
     private const string SocketVariable = "NEXALOAK_DATA_PLANE";
 
+    // Operators renew their certificates and rotate their logs without telling the node.
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(30);
+
     private readonly ILogger _logger;
+    private readonly ITimer? _refresh;
 
     public DataPlaneLocator(ILogger<DataPlaneLocator> logger)
     {
@@ -18,7 +22,7 @@ internal sealed partial class DataPlaneLocator
 
         try
         {
-            var client = new DataPlaneClient(socket);
+            var client = new DataPlaneClient(socket) { Files = DataPlaneUser.FilesFor(socket) };
             client.RequireAccess();
             Reachable = client;
             if (DropIns.FindMissing(DropIns.Read(NodeUnit.Name), DropIns.Read(DataPlaneClient.Unit)) is { } key)
@@ -28,6 +32,7 @@ internal sealed partial class DataPlaneLocator
             }
 
             Client = client;
+            _refresh = TimeProvider.System.CreateTimer(_ => RefreshFiles(), null, RefreshInterval, RefreshInterval);
         }
         catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
         {
@@ -41,6 +46,28 @@ internal sealed partial class DataPlaneLocator
     /// <summary>The data plane even if it is not to be used, since an earlier node may have left programs there.</summary>
     public DataPlaneClient? Reachable { get; }
 
-    [LoggerMessage(LogLevel.Warning, "The data plane is not used, so restarting this node disconnects its users: {Reason}")]
+    /// <summary>Call this after replacing a file or a socket that a running program uses.</summary>
+    public void RefreshFiles()
+    {
+        try
+        {
+            Client?.Files?.Refresh();
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            LogNotRefreshed(error.Message);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _refresh?.Dispose();
+
+    [LoggerMessage(
+        LogLevel.Warning,
+        "The data plane is not used, so the engine has the node's rights, and restarting this node disconnects its users: {Reason}"
+    )]
     private partial void LogUnused(string reason);
+
+    [LoggerMessage(LogLevel.Warning, "Failed to pass a changed file on to the data plane; the next attempt is in 30 s: {Reason}")]
+    private partial void LogNotRefreshed(string reason);
 }

@@ -1,5 +1,8 @@
+using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Processes;
 
@@ -8,27 +11,24 @@ namespace NexaLoak.Orchestrator.Processes;
 /// <param name="launcher">Starts a child.</param>
 /// <param name="dataPlane">The data plane; <c>null</c> to run a child.</param>
 /// <param name="name">The program's name in the data plane.</param>
-internal sealed class ProcessSlot(string title, ChildLauncher launcher, DataPlaneClient? dataPlane = null, string name = "")
+internal sealed class ProcessSlot(string title, ChildLauncher launcher, DataPlaneClient? dataPlane = null, string name = "") : IProcessSlot
 {
     private ChildProcess? _child;
     private string? _runningLabel;
     private bool _hasLookedForLeftover;
 
-    /// <summary>The ID of the process, also after its exit; 0 if there is none.</summary>
+    /// <inheritdoc/>
     public int Pid { get; private set; }
 
-    /// <summary>Whether the process runs with these settings, perhaps since before this node started.</summary>
+    /// <inheritdoc/>
     public async Task<bool> RunsWithAsync(string settings)
     {
         await AdoptAsync();
         return _runningLabel == LabelOf(settings);
     }
 
-    /// <summary>Replaces the process.</summary>
-    /// <param name="command">Its command line.</param>
-    /// <param name="settings">Everything whose change needs a restart.</param>
-    /// <param name="onOutput">Receives the lines of a child. The data plane logs them itself.</param>
-    public async Task StartAsync(IReadOnlyList<string> command, string settings, Action<string>? onOutput = null)
+    /// <inheritdoc/>
+    public async Task StartAsync(IReadOnlyList<string> command, ProgramFiles files, string settings, Action<string>? onOutput = null)
     {
         await StopAsync();
         if (dataPlane is null)
@@ -39,13 +39,13 @@ internal sealed class ProcessSlot(string title, ChildLauncher launcher, DataPlan
         }
         else
         {
-            Pid = await dataPlane.StartAsync(name, command, LabelOf(settings));
+            Pid = await dataPlane.StartAsync(name, command, LabelOf(settings), files);
         }
 
         _runningLabel = LabelOf(settings);
     }
 
-    /// <summary>Kills the process, and waits for its exit.</summary>
+    /// <inheritdoc/>
     public async Task StopAsync()
     {
         await AdoptAsync();
@@ -57,10 +57,10 @@ internal sealed class ProcessSlot(string title, ChildLauncher launcher, DataPlan
         }
     }
 
-    /// <summary>Kills a child. A process in the data plane outlives the node.</summary>
+    /// <inheritdoc/>
     public Task ReleaseAsync() => _child?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 
-    /// <inheritdoc cref="ISupervisedProgram.WaitForExitAsync"/>
+    /// <inheritdoc/>
     public async Task<string> WaitForExitAsync(CancellationToken cancellationToken)
     {
         string reason =
@@ -70,6 +70,38 @@ internal sealed class ProcessSlot(string title, ChildLauncher launcher, DataPlan
             : $"It stopped together with {DataPlaneClient.Unit}.";
         _runningLabel = null;
         return reason;
+    }
+
+    /// <inheritdoc/>
+    public int EndConnections(IReadOnlySet<ulong> sockets) =>
+        dataPlane
+            ?.Send(
+                new DataPlaneRequest
+                {
+                    Action = DataPlaneAction.EndConnections,
+                    Program = name,
+                    Sockets = { sockets },
+                }
+            )
+            .EndedConnections ?? EngineSockets.Break(Pid, sockets);
+
+    /// <inheritdoc/>
+    public async Task<string> AskAsync(string socket, string line, CancellationToken cancellationToken)
+    {
+        using var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        await connection.ConnectAsync(new UnixDomainSocketEndPoint(socket), cancellationToken);
+        await using var stream = new NetworkStream(connection);
+        if (line.Length > 0)
+        {
+            await stream.WriteAsync(Encoding.ASCII.GetBytes($"{line}\n"), cancellationToken);
+        }
+        else
+        {
+            connection.Shutdown(SocketShutdown.Send);
+        }
+
+        using var reader = new StreamReader(stream, Encoding.ASCII);
+        return (await reader.ReadToEndAsync(cancellationToken)).Trim();
     }
 
     private static string Describe(int code, string lastLine) => $"It ended with {ExitStatus.Describe(code)}: {lastLine}";

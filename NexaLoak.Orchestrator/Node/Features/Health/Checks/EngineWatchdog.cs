@@ -44,7 +44,7 @@ internal sealed partial class EngineWatchdog(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        reporter.FileLimitError = sessions.Engine is { } engine ? OpenFilesCheck.Run(engine.Pid) : "";
+        reporter.FileLimitError = sessions.Engine is { } engine ? OpenFilesCheck.Run(engine.Pid, engine.CountOpenFiles) : "";
         Task<ProbeResult> probe = Probe(Socket, new HealthOptions { AnswerTimeout = options.RequestTimeout }, Time, cancellationToken);
         bool isStarved = await StallMeter.IsStarvedDuringAsync(probe, Time);
         ProbeResult result = await probe;

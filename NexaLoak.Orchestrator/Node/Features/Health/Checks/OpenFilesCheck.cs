@@ -9,23 +9,21 @@ internal static class OpenFilesCheck
     private const double MaxShare = 0.95;
 
     /// <summary>The problem and its remedy; empty if there is none.</summary>
-    public static string Run(int pid)
+    public static string Run(int pid, Func<int> countOpenFiles)
     {
         try
         {
             long limit = ReadNumber($"/proc/{pid}/limits", "Max open files");
 
             // The size of the kernel's table is an upper bound, which saves listing thousands of descriptors.
-            return
-                ReadNumber($"/proc/{pid}/status", "FDSize:") >= MaxShare * limit
-                && Directory.EnumerateFileSystemEntries($"/proc/{pid}/fd").Count() >= MaxShare * limit
+            return ReadNumber($"/proc/{pid}/status", "FDSize:") >= MaxShare * limit && countOpenFiles() >= MaxShare * limit
                 ? $"The VPN engine has almost used up its limit of {limit} open files, so new connections may fail. "
                     + $"Raise LimitNOFILE of {DataPlaneClient.Unit}, or 'ulimit -n' for a node that you start yourself, and restart it."
                 : "";
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or OperatorException)
         {
-            // The engine has exited, which its supervisor reports, or it has more privileges than the node.
+            // The engine or the data plane has failed, which has its own finding, or it has more privileges than the node.
             return "";
         }
     }

@@ -78,6 +78,9 @@ internal sealed class ChildConnections : IEngineConnections
     public CpuTime ReadCpuTime() => CpuTime.Of(_engine.Pid);
 
     /// <inheritdoc/>
+    public int CountOpenFiles() => Directory.EnumerateFileSystemEntries($"/proc/{_engine.Pid}/fd").Count();
+
+    /// <inheritdoc/>
     public Task<TimeSpan> SinceLastRequestAsync() => Task.FromResult(Now - TimeSpan.FromTicks(Volatile.Read(ref _lastRequestTicks)));
 
     /// <inheritdoc/>

@@ -17,6 +17,19 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane, int pid) :
     public CpuTime ReadCpuTime() => CpuTime.Of(pid);
 
     /// <inheritdoc/>
+    public int CountOpenFiles() =>
+        dataPlane
+            .Send(
+                new DataPlaneRequest
+                {
+                    Action = DataPlaneAction.Describe,
+                    Program = DataPlaneClient.Engine,
+                    CountsFiles = true,
+                }
+            )
+            .OpenFiles;
+
+    /// <inheritdoc/>
     public async Task<TimeSpan> SinceLastRequestAsync() =>
         TimeSpan.FromMilliseconds((await dataPlane.DescribeAsync(DataPlaneClient.Engine)).SinceRequestMs);
 

@@ -13,6 +13,9 @@ internal interface IEngineConnections
     /// <summary>The CPU time of the engine's process.</summary>
     CpuTime ReadCpuTime();
 
+    /// <summary>The number of its file descriptors, which only its own user may list.</summary>
+    int CountOpenFiles();
+
     /// <summary>How long ago the engine last accepted a client's request.</summary>
     Task<TimeSpan> SinceLastRequestAsync();
 

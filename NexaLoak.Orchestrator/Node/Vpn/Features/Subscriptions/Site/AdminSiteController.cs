@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Processes;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
@@ -18,7 +19,8 @@ internal sealed class AdminSiteController(
     FleetState state,
     TimeProvider time,
     ILogger<AdminSiteController> logger,
-    IFleetSecrets? secrets = null
+    IFleetSecrets? secrets = null,
+    DataPlaneLocator? dataPlane = null
 ) : Controller(time, logger), IAdminSite
 {
     // Empty for no file, and null until the first pass.
@@ -107,6 +109,11 @@ internal sealed class AdminSiteController(
         {
             PrivateFile.CreateFolder(server.RuntimeDirectory);
             PrivateFile.Replace(file, json);
+        }
+
+        if (json != _written)
+        {
+            dataPlane?.RefreshFiles();
         }
 
         _written = json;

@@ -1,4 +1,4 @@
-using System.Net.Sockets;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -35,10 +35,13 @@ internal sealed partial class SiteSupervisor(
 
     private readonly ILogger _logger = logger;
     private readonly DateTime _programVersion = File.GetLastWriteTimeUtc(ThisProgram.Command[^1]);
-    private readonly ProcessSlot _slot = new(Title, launcher, dataPlane, DataPlaneClient.Site);
     private SiteSettings? _wanted;
 
-    Func<CancellationToken, Task> ISupervisedProgram.Probe => ProbeAsync;
+    /// <summary>The site's process.</summary>
+    public IProcessSlot Slot { private get; init; } = new ProcessSlot(Title, launcher, dataPlane, DataPlaneClient.Site);
+
+    // A working site closes a connection without a request.
+    Func<CancellationToken, Task> ISupervisedProgram.Probe => token => Slot.AskAsync(_wanted!.HttpSocket, "", token);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
@@ -75,7 +78,7 @@ internal sealed partial class SiteSupervisor(
     {
         _wanted = File.Exists(host.File) ? SiteSettings.In(UserLists.ReadFile(host.File)) : null;
         return _wanted is null ? ProgramState.Unwanted
-            : await _slot.RunsWithAsync(Identify(_wanted)) ? ProgramState.Current
+            : await Slot.RunsWithAsync(Identify(_wanted)) ? ProgramState.Current
             : ProgramState.NeedsStart;
     }
 
@@ -86,12 +89,12 @@ internal sealed partial class SiteSupervisor(
         string file = Path.Combine(server.RuntimeDirectory, "site.json");
         PrivateFile.CreateFolder(server.RuntimeDirectory);
         PrivateFile.Replace(file, settings.ToJson());
-        await _slot.StartAsync([.. ThisProgram.Command, "site", file], Identify(settings), LogOutput);
+        await Slot.StartAsync([.. ThisProgram.Command, "site", file], NeedsOf(settings, file), Identify(settings), LogOutput);
     }
 
-    Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => _slot.StopAsync();
+    Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => Slot.StopAsync();
 
-    Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => _slot.WaitForExitAsync(cancellationToken);
+    Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => Slot.WaitForExitAsync(cancellationToken);
 
     Task ISupervisedProgram.OnRunningAsync(CancellationToken cancellationToken)
     {
@@ -103,7 +106,7 @@ internal sealed partial class SiteSupervisor(
     protected override Task ReconcileAsync(CancellationToken cancellationToken) => Supervisor.SuperviseAsync(cancellationToken);
 
     /// <inheritdoc/>
-    protected override Task ShutDownAsync() => _slot.ReleaseAsync();
+    protected override Task ShutDownAsync() => Slot.ReleaseAsync();
 
     private string Identify(SiteSettings settings) => $"{_programVersion.Ticks} {settings.ToJson()}";
 
@@ -122,14 +125,13 @@ internal sealed partial class SiteSupervisor(
         }
     }
 
-    // A working site closes a connection without a request.
-    private async Task ProbeAsync(CancellationToken cancellationToken)
-    {
-        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        await socket.ConnectAsync(new UnixDomainSocketEndPoint(_wanted!.HttpSocket), cancellationToken);
-        socket.Shutdown(SocketShutdown.Send);
-        await socket.ReceiveAsync(new byte[1], cancellationToken);
-    }
+    private ProgramFiles NeedsOf(SiteSettings settings, string file) =>
+        new(file)
+        {
+            Copied = [.. settings.CertificateFiles(), server.RuntimeDirectory, AdminSiteSettings.FileIn(server.RuntimeDirectory)],
+            OwnSockets = [settings.TlsSocket, settings.HttpSocket],
+            OutsideSockets = [settings.GateSocket, settings.PageSocket, AdminSocket.PathIn(server.StateDirectory)],
+        };
 
     [LoggerMessage(LogLevel.Information, "The site is running.")]
     private partial void LogRunning();

@@ -5,8 +5,8 @@ using System.Text.RegularExpressions;
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 /// <summary>
-/// Finds the settings of a VPN config that name a file or a Unix socket. The engine runs as the node's user, so with one of them it can
-/// read the node's keys, write its files, or pass clients to the operator's socket.
+/// Finds the settings of a VPN config that name a file or a Unix socket. The engine gets access to what its config names, so with one of
+/// them it can read the node's keys or write its files.
 /// </summary>
 internal static partial class LocalResources
 {

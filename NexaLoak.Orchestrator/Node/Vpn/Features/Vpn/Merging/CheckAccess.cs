@@ -36,6 +36,16 @@ internal static class CheckAccess
     public static string LivenessSocket(string user) =>
         $"{LivenessTag}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)))[..UuidBytes]}";
 
+    /// <summary>An inbound without users on an abstract Unix socket, which closes every connection that it accepts.</summary>
+    public static JsonObject LivenessInbound(string socket) =>
+        new()
+        {
+            ["tag"] = LivenessTag,
+            ["listen"] = $"@{socket}",
+            ["protocol"] = "vless",
+            ["settings"] = new JsonObject { ["clients"] = new JsonArray(), ["decryption"] = "none" },
+        };
+
     /// <summary>Changes a merged configuration in place.</summary>
     /// <param name="root">The configuration.</param>
     /// <param name="user">The check user's UUID; empty to change nothing.</param>
@@ -55,17 +65,7 @@ internal static class CheckAccess
             }
         }
 
-        root.Items("inbounds")
-            .Add(
-                (JsonNode)
-                    new JsonObject
-                    {
-                        ["tag"] = LivenessTag,
-                        ["listen"] = $"@{LivenessSocket(user)}",
-                        ["protocol"] = "vless",
-                        ["settings"] = new JsonObject { ["clients"] = new JsonArray(), ["decryption"] = "none" },
-                    }
-            );
+        root.Items("inbounds").Add((JsonNode)LivenessInbound(LivenessSocket(user)));
         root.Items("outbounds")
             .Add(
                 (JsonNode)

@@ -37,25 +37,27 @@ internal static class DataPlaneComparison
         string? file = directories.Select(directory => Path.Combine(directory, DataPlaneHost.FileName)).FirstOrDefault(File.Exists);
         if (file is not null && DataPlaneHost.ParseLabel(run.Label) is (_, var engine))
         {
-            await RequireAsync(engine.Test(file), error => $"cannot run {engine.Name}: {UserLists.HideSecrets(error, file)}");
+            // The running engine has the sockets, and a test creates none.
+            ProgramFiles files = EngineNeeds.Of(engine.Test(file), file) with { OwnSockets = [] };
+            await RequireAsync(engine.Test(file), error => $"cannot run {engine.Name}: {UserLists.HideSecrets(error, file)}", files);
         }
 
         return false;
 
-        async Task<bool> RequireAsync(IReadOnlyList<string> command, Func<string, string> describe)
+        async Task<bool> RequireAsync(IReadOnlyList<string> command, Func<string, string> describe, ProgramFiles? files = null)
         {
-            string? error = await FindErrorAsync(installed, command);
-            return error is not null && await FindErrorAsync(running, command) is null
+            string? error = await FindErrorAsync(installed, command, files);
+            return error is not null && await FindErrorAsync(running, command, files) is null
                 ? throw new OperatorException($"The new data plane {describe(error)}")
                 : error is null;
         }
     }
 
-    private static async Task<string?> FindErrorAsync(DataPlaneClient dataPlane, IReadOnlyList<string> command)
+    private static async Task<string?> FindErrorAsync(DataPlaneClient dataPlane, IReadOnlyList<string> command, ProgramFiles? files = null)
     {
         try
         {
-            await dataPlane.StartAsync(Program, command, label: "");
+            await dataPlane.StartAsync(Program, command, label: "", files);
             try
             {
                 using var timeout = new CancellationTokenSource(TestTimeout);
@@ -73,7 +75,7 @@ internal static class DataPlaneComparison
         {
             return $"a test did not end within {TestTimeout.TotalSeconds:0} s.";
         }
-        catch (OperatorException error)
+        catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
         {
             return error.Message;
         }

@@ -117,7 +117,8 @@ internal sealed class DataPlaneHost(
         await meter.ResumeAsync(ByteString.Empty, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         string label = $"{Hash(configuration)} {engine.Kind} {engine.Version} {engine.Program}";
         Dictionary<string, string> variables = EngineEnvironment.For(configuration);
-        Follow(await dataPlane.StartAsync(DataPlaneClient.Engine, engine.Run(File), label, File, variables));
+        IReadOnlyList<string> command = engine.Run(File);
+        Follow(await dataPlane.StartAsync(DataPlaneClient.Engine, command, label, EngineNeeds.Of(command, File), variables));
     }
 
     /// <inheritdoc/>

@@ -28,7 +28,7 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
     public ByteString Note { get; set; } = ByteString.Empty;
 
     /// <summary>Its state.</summary>
-    public async Task<DataPlaneReply> DescribeAsync()
+    public async Task<DataPlaneReply> DescribeAsync(bool countsFiles = false)
     {
         bool isRunning = !Exited.IsCompleted;
         return new DataPlaneReply
@@ -39,6 +39,7 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
             LastLine = new ProgramOutcome(false, _log.Diagnostics(_process.LastLines)).LastLine,
             Label = _label,
             Note = Note,
+            OpenFiles = countsFiles && isRunning ? _connections.CountOpenFiles() : 0,
             SinceRequestMs = (long)(await _connections.SinceLastRequestAsync()).TotalMilliseconds,
         };
     }
@@ -72,6 +73,11 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
         if (request.EndsAll)
         {
             return new DataPlaneReply { EndedConnections = _connections.DisconnectAll() };
+        }
+
+        if (request.Sockets.Count > 0)
+        {
+            return new DataPlaneReply { EndedConnections = EngineSockets.Break(_process.Pid, request.Sockets.ToHashSet()) };
         }
 
         if (request.Refused is { } refused)

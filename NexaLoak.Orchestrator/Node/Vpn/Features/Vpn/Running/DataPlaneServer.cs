@@ -6,8 +6,8 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>
-/// The process of the data plane's unit: the parent of the engine and of HAProxy. It reads their output at all times, and otherwise only
-/// does what a node requests. It exits when it has no program left, so that its next start runs the installed version.
+/// The process of the data plane's unit: the parent of all programs that face users. It reads their output at all times, and otherwise
+/// only does what a node requests. It exits when it has no program left, so that its next start runs the installed version.
 /// </summary>
 /// <param name="launcher">Starts the programs.</param>
 /// <param name="isOutdated">Whether another package was installed since this process started.</param>
@@ -23,6 +23,9 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
     private readonly List<Task> _waits = [];
     private bool _isDone;
     private volatile Task _request = Task.CompletedTask;
+
+    /// <summary>Whether it may lack access to the node's own files.</summary>
+    public bool NeedsSharedFiles { private get; init; } = DataPlaneUser.OwnRoot is not null;
 
     /// <summary>The request in progress, which holds up all others.</summary>
     public Task CurrentRequest => _request;
@@ -98,7 +101,10 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
         }
         else
         {
-            await ReplyAsync(client, await TryHandleAsync(request));
+            DataPlaneReply reply = await TryHandleAsync(request);
+            reply.NeedsSharedFiles = NeedsSharedFiles;
+            reply.Programs.Add(_programs.Keys);
+            await ReplyAsync(client, reply);
         }
     }
 
@@ -158,7 +164,7 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
                 _isDone = true;
                 return new DataPlaneReply();
             case DataPlaneAction.Describe or DataPlaneAction.Wait:
-                return program is null ? new DataPlaneReply() : await program.DescribeAsync();
+                return program is null ? new DataPlaneReply() : await program.DescribeAsync(request.CountsFiles);
             case DataPlaneAction.Start:
                 return await StartAsync(request);
             case DataPlaneAction.Stop:
