@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
@@ -22,6 +23,9 @@ internal sealed class EngineScenario : IAsyncDisposable
     private readonly Timeline _timeline = new();
     private readonly FakeLog _log = RolloutLog.Create(servers: 2);
     private readonly Random _random;
+
+    // A source of its own, so that a seed keeps its events of the engine when the other programs get new faults.
+    private readonly Random _companionRandom;
     private readonly Machine _machine;
     private SimulatedNode _node;
     private EngineInvariants _invariants;
@@ -29,7 +33,7 @@ internal sealed class EngineScenario : IAsyncDisposable
 
     private EngineScenario(int seed)
     {
-        _random = new Random(seed);
+        (_random, _companionRandom) = (new Random(seed), new Random(int.MaxValue - seed));
         _machine = new Machine(_timeline, Seconds(0.3, 2, 6, 20));
         _machine.Install(build: 0);
         _timeline.Note($"* the engine needs {_machine.StartupTime.TotalSeconds} s to start");
@@ -61,6 +65,7 @@ internal sealed class EngineScenario : IAsyncDisposable
             foreach (EngineEvent next in _random.GetItems(Enum.GetValues<EngineEvent>(), _random.Next(2, 6)))
             {
                 await DoAsync(next);
+                _node.Faults.ElementAtOrDefault(_companionRandom.Next(2 * _node.Faults.Length))?.Inject(_companionRandom);
                 await WaitAsync(Seconds(1, 5, 30, 90) * _random.NextDouble());
             }
 
@@ -171,6 +176,9 @@ internal sealed class EngineScenario : IAsyncDisposable
         : process.Engine.Name != Fleet.EngineOn("n1") ? "the engine has another version"
         : !process.Users.SetEquals(Fleet.Users.Served(_node.Get<FleetProposer>().NowUnixMs).Keys) ? "the engine has other users"
         : !Fleet.RestartDrains.IsEmpty ? "it stays drained"
+        : Array.Find([_machine.Site, _machine.Proxy, _machine.Relay], one => one.ServedFor < TimeSpan.Zero) is { } down
+            ? $"{down.Name} does not answer"
+        : !EdgeTable.Empty.Follow(Fleet).Places.Values.ToHashSet().SetEquals(_machine.Proxy.Table.Ready) ? "HAProxy has other servers"
         : null;
 
     private async Task WaitAsync(TimeSpan duration)
@@ -190,6 +198,7 @@ internal sealed class EngineScenario : IAsyncDisposable
             _node.Get<EngineEndpoints>().CountCpuTime();
             await _timeline.StepAsync();
             _invariants.Check(Fleet);
+            Array.ForEach(_node.Faults, faults => faults.Step());
         }
     }
 
@@ -197,7 +206,10 @@ internal sealed class EngineScenario : IAsyncDisposable
     {
         string text = $$"""
             {
-              "inbounds": [{ "tag": "users", "port": 443, "protocol": "vless", "settings": { "clients": [{ "id": "${user}" }] } }],
+              "inbounds": [{
+                "tag": "users", "port": 443, "protocol": "vless",
+                "settings": { "clients": [{ "id": "${user}" }], "fallbacks": [{ "dest": "${site}" }] }
+              }],
               "outbounds": [{ "tag": "~{{marker}}-{{++_serial}}~", "protocol": "freedom" }]
             }
             """;

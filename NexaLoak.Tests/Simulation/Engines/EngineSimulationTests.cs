@@ -25,9 +25,15 @@ internal sealed class EngineSimulationTests
     [TestCase(5362, Description = "The rollback of a config during the trial of a version")]
     [TestCase(6009, Description = "A lack of CPU during the trial of a version")]
     [TestCase(7726, Description = "A rollout that begins while the engine is starting")]
+    [TestCase(9133, Description = "An unrelated crash during the trial of a stable config")]
     [Long]
     public async Task A_failed_trial_is_reverted_whatever_overlaps_it(int seed) =>
         Assert.That(await RunAsync(seed, count: 1), Does.EndWith("1 of 1 seeds passed\n"));
+
+    [Test]
+    [Long]
+    public async Task A_crash_during_a_command_to_HAProxy_counts_as_a_crash() =>
+        Assert.That(await RunAsync(first: 9059, count: 1), Does.EndWith("1 of 1 seeds passed\n"));
 
     [Test]
     [Long]

@@ -1,9 +1,10 @@
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Tests.Simulation.Engines;
 
-/// <summary>What outlives the node: the files, the installed engine, its process and the machine's faults.</summary>
-internal sealed class Machine(Timeline timeline, TimeSpan startupTime) : IProgramRunner, IDisposable
+/// <summary>What outlives the node: the files, the installed engine, the processes and the machine's faults.</summary>
+internal sealed class Machine(Timeline timeline, TimeSpan startupTime) : IProgramRunner, IVpnEngine, IDisposable
 {
     public const string NoSpace = "No space left on device.";
 
@@ -17,6 +18,12 @@ internal sealed class Machine(Timeline timeline, TimeSpan startupTime) : IProgra
     public TimeSpan StartupTime => LacksCpu ? startupTime * 2 : startupTime;
 
     public EngineProcess? Process { get; set; }
+
+    public Companion Site => field ??= new("the site", timeline, this, TimeSpan.FromSeconds(0.2));
+
+    public Companion Proxy => field ??= new("HAProxy", timeline, this, TimeSpan.FromSeconds(0.2));
+
+    public Companion Relay => field ??= new("the relay", timeline, this, startupTime);
 
     public bool LacksCpu { get; set; }
 
@@ -53,6 +60,9 @@ internal sealed class Machine(Timeline timeline, TimeSpan startupTime) : IProgra
         await Task.Delay(StartupTime, timeline.Time, cancellationToken);
         return new(true, []);
     }
+
+    public Task<(IReadOnlyList<string> Command, bool IsXray)> FindAsync(string file, CancellationToken cancellationToken) =>
+        Task.FromResult<(IReadOnlyList<string>, bool)>(([Program, file], true));
 
     public void Dispose() => _folder.Dispose();
 }

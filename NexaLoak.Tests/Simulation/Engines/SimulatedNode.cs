@@ -3,9 +3,12 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
+using NexaLoak.Orchestrator.Features.Relays;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -14,13 +17,14 @@ using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Tests.Orchestrator.Relays;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using Raft.Core.Node;
 
 namespace NexaLoak.Tests.Simulation.Engines;
 
-/// <summary>One run of the leader n1, with every controller that can restart the engine.</summary>
+/// <summary>One run of the leader n1, with every controller that can restart a process.</summary>
 internal sealed class SimulatedNode : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -73,11 +77,22 @@ internal sealed class SimulatedNode : IAsyncDisposable
             .AddSingleton<VpnReporter>();
         Type[] controllers = [.. EngineControllers, typeof(VpnRolloutController), typeof(EngineRollout), typeof(DocumentAnnouncer)];
         Array.ForEach(controllers, type => services.AddSingleton(type));
+        AddCompanions(services, timeline, machine, log, raft);
         _services = services.BuildServiceProvider();
 
         Get<OpenSessions>().Follow(endpoints);
         Get<RunningUsers>().Connect = (_, _) => endpoints;
         Get<EngineWatchdog>().Probe = (_, options, _, token) => endpoints.CallAsync(options.AnswerTimeout, token);
+
+        // Xray measures the site when it starts, and relays end with their node.
+        machine.Site.MayStop = () => Get<EngineSupervisor>().IsStarting;
+        machine.Relay.MayStop = () => _stop.IsCancellationRequested;
+        Faults =
+        [
+            new(timeline, machine.Site, Get<SiteSupervisor>().Health),
+            new(timeline, machine.Proxy, Get<EdgeSupervisor>().Health),
+            new(timeline, machine.Relay, Get<ReverseRelaySupervisor>().Health),
+        ];
         ((EngineHost)Get<IServiceHost>()).Adopt();
         _run = Task.WhenAll(controllers.Select(type => ((Controller)_services.GetRequiredService(type)).RunAsync(_stop.Token)));
     }
@@ -92,7 +107,13 @@ internal sealed class SimulatedNode : IAsyncDisposable
             typeof(VpnStepRunner),
             typeof(RestartDrain),
             typeof(ServiceSteering),
+            typeof(SiteSupervisor),
+            typeof(EdgeSupervisor),
+            typeof(ReverseRelaySupervisor),
         ];
+
+    /// <summary>The faults of the other programs.</summary>
+    public CompanionFaults[] Faults { get; }
 
     public T Get<T>()
         where T : notnull => _services.GetRequiredService<T>();
@@ -110,11 +131,65 @@ internal sealed class SimulatedNode : IAsyncDisposable
         _stop.Dispose();
     }
 
+    private static void AddCompanions(IServiceCollection services, Timeline timeline, Machine machine, FakeLog log, FakeRaft raft)
+    {
+        // A voter is never behind NAT, so the relay's exit belongs to another fleet.
+        var relayed = new LoopbackFleet(servicePort: 443);
+        relayed.Send(RelayFleet.Hide(), 3);
+        relayed.Send(RelayFleet.Open("n1", "n3", wish: 20_000));
+        var edge = new EdgeSettings(new IPEndPoint(IPAddress.Any, 8443), "haproxy", MostPerClient: 1);
+        services
+            .AddSingleton<ChildLauncher>()
+            .AddSingleton(all => new SiteSupervisor(
+                SiteOf(machine),
+                all.GetRequiredService<IServiceHost>(),
+                Launcher(all),
+                null,
+                timeline.Time,
+                Log<SiteSupervisor>(all)
+            )
+            {
+                Slot = machine.Site,
+            })
+            .AddSingleton(all => new EdgeSupervisor(
+                edge,
+                machine.Folder,
+                Launcher(all),
+                log.State,
+                timeline.Time,
+                Log<EdgeSupervisor>(all),
+                null,
+                raft
+            )
+            {
+                Slot = machine.Proxy,
+            })
+            .AddSingleton(all => new ReverseRelaySupervisor(
+                machine.Folder,
+                machine,
+                Launcher(all),
+                relayed.ReporterOf(3),
+                relayed.RaftOf(3),
+                relayed.State,
+                timeline.Time,
+                Log<ReverseRelaySupervisor>(all)
+            )
+            {
+                CreateSlot = _ => machine.Relay,
+            });
+
+        static ChildLauncher Launcher(IServiceProvider all) => all.GetRequiredService<ChildLauncher>();
+
+        static ILogger<T> Log<T>(IServiceProvider all) => all.GetRequiredService<ILogger<T>>();
+    }
+
     private static VpnSite SiteOf(Machine machine) =>
         new("n1", IPAddress.Parse(FleetBuilder.Address(1)), machine.Folder, machine.Folder, [])
         {
             Machine = () => [],
             UsersSocket = Path.Combine(machine.Folder, "users.sock"),
+            SiteSocket = Path.Combine(machine.Folder, "site.sock"),
+            SiteHttpSocket = Path.Combine(machine.Folder, "http.sock"),
             EngineFolder = Path.Combine(machine.Folder, EngineShelf.Folder),
         };
 }

@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
-using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
@@ -53,14 +52,7 @@ internal static class ExemptControllers
                 typeof(ConnectionReporter),
                 typeof(VitalsReporter)
             ),
-            .. Because(
-                "It runs a listener or a proxy.",
-                typeof(SubscriptionGate),
-                typeof(SiteSupervisor),
-                typeof(AdminSiteController),
-                typeof(EdgeSupervisor),
-                typeof(ReverseRelaySupervisor)
-            ),
+            .. Because("It listens for the site, or writes its settings.", typeof(SubscriptionGate), typeof(AdminSiteController)),
             .. Because(
                 "It changes or uses the machine's network.",
                 typeof(FirewallController),
