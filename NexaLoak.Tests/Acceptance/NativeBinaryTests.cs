@@ -11,7 +11,8 @@ namespace NexaLoak.Tests.Acceptance;
 [Acceptance]
 public sealed class NativeBinaryTests
 {
-    private const long MaxIdleBytes = 110 << 20;
+    // About 23 MiB are type tables, which each process relocates, because the binary is position-independent.
+    private const long MaxIdleBytes = 120 << 20;
     private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
 
     private readonly List<ProgramRun> _voters = [];

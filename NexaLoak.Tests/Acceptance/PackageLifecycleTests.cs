@@ -22,6 +22,9 @@ public sealed class PackageLifecycleTests
         Assert.That(await server.RunAsync("ls -A /etc/nexaloak"), Is.Empty);
         Assert.That((await server.TryAsync("systemctl is-active nexaloak")).Text, Is.EqualTo("inactive\n"));
         Assert.That(await server.RunAsync("systemctl --failed --no-legend list-units 'nexaloak*'"), Is.Empty);
+
+        // Only an executable of the ELF type ET_DYN is loaded at a random address.
+        Assert.That((await server.RunAsync("od -An -j16 -N2 -tu2 /usr/bin/nexaloak")).Trim(), Is.EqualTo("3"));
     }
 
     [Test]
@@ -71,7 +74,7 @@ public sealed class PackageLifecycleTests
     private static async Task RemoveAndPurgeAsync(Server server)
     {
         await server.RunAsync("apt-get remove nexaloak");
-        Assert.That((await server.TryAsync("pgrep -a -u nexaloak")).Text, Is.Empty, "processes after removal");
+        Assert.That((await server.TryAsync("pgrep -a -u nexaloak,nexaloak-vpn")).Text, Is.Empty, "processes after removal");
         Assert.That(await server.RunAsync(Leftovers), Is.EqualTo("/etc/nexaloak\n/var/lib/nexaloak\n"));
 
         await server.RunAsync("touch /etc/sysctl.d/90-nexaloak.conf && apt-get purge nexaloak");
