@@ -1,9 +1,11 @@
+using System.Text.Json.Serialization;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 
 namespace Raft.Core.Node;
 
 /// <summary>A node's view of itself and, on the leader, of the others. Immutable. The indices may be a moment newer than the rest.</summary>
+[JsonConverter(typeof(RaftStatusJsonConverter))]
 public sealed record RaftStatus
 {
     /// <summary>This node.</summary>
