@@ -10,7 +10,7 @@ public sealed partial class RaftNode
 
     private void TakeAnnouncement(in Message message)
     {
-        if (_changes.Count > 0 && message.AnnouncesVersion && _core.Configuration.Contains(message.From))
+        if ((_changes.Count > 0 || _isFounding) && message.AnnouncesVersion && _core.Configuration.Contains(message.From))
         {
             _announced[message.From] = (message.SupportedVersion, _ticksSeen);
         }

@@ -24,6 +24,12 @@ public sealed partial class RaftNode
     public async ValueTask<ProposalResult> ForwardAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
     {
         long began = _time.GetTimestamp();
+        while (AwaitsFounding && !IsStopping && _time.GetElapsedTime(began) < _electionTimeout * ForwardPatience)
+        {
+            RequireStarted();
+            await Scheduler.DelayAsync(_tick, _time, cancellationToken).ConfigureAwait(false);
+        }
+
         bool catchesUp = false;
         while (true)
         {

@@ -56,7 +56,8 @@ public sealed partial class RaftNode
             LogBootstrapped();
         }
 
-        if (_identity?.MayNameCluster() == true)
+        TickFounding();
+        if (_identity?.MayNameCluster() == true && TrySettleFirstVersion())
         {
             _identity.Own.Name(Scheduler.NextRandom() | 1);
         }
@@ -79,6 +80,7 @@ public sealed partial class RaftNode
     private void FollowIdentity()
     {
         _identity?.FollowCore();
+        FollowFounding();
         if (_isRejoining == _core.IsRejoining)
         {
             return;

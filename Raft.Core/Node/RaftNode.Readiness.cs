@@ -43,7 +43,7 @@ public sealed partial class RaftNode
             Volatile.Write(ref _tail, Unknown);
         }
 
-        if (_tailRead == 0 && !now.Leader.IsNone)
+        if (_tailRead == 0 && !now.Leader.IsNone && !AwaitsFounding)
         {
             _tailRead = _core.RequestRead();
         }

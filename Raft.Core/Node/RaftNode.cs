@@ -145,6 +145,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
             ? new ClusterClock(_core, timed, _time, _electionTimeout * ForwardPatience)
             : null;
         _identity = CreateIdentityGuard();
+        BeginFounding();
         _checksums = CreateChecksums(stateMachine);
         _seen = Look();
         _peerTable = new PeerTable(_time);

@@ -117,6 +117,9 @@ public sealed record RaftNodeOptions
     /// <summary>Set for a node of <c>RaftGroups</c>: the node on which the process announces its stop.</summary>
     internal RaftNode? CatalogNode { get; init; }
 
+    /// <summary>For a node of <c>RaftGroups</c>: the highest version at which the group may start. Called by the node's loop.</summary>
+    internal Func<int>? MaxFirstVersion { get; init; }
+
     /// <summary>Checks the values.</summary>
     /// <exception cref="ValidationException">A value is out of its bounds; the message names it and the bound.</exception>
     public void Validate()

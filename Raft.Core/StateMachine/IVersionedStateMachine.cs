@@ -2,7 +2,7 @@ namespace Raft.Core.StateMachine;
 
 /// <summary>
 /// Lets any kind of state machine change in a rolling update. A state machine without this interface has version 1. A cluster starts
-/// with version 1 active, until <see cref="Node.VersionExtensions.ActivateVersionAsync"/> raises it.
+/// with the highest version that all its founders support, and <see cref="Node.VersionExtensions.ActivateVersionAsync"/> raises it.
 /// </summary>
 /// <remarks>
 /// Until a version is activated, its code must apply the older commands with the same effect as before, and write snapshots and files

@@ -42,8 +42,11 @@ internal sealed class RemoteClientTests
     [Test]
     public async Task Over_HTTP_it_skips_failed_nodes_and_reports_final_errors()
     {
-        await using var applications = new Applications(1, static raft => raft.UseSessions<NotesV2>());
+        await using var applications = new Applications(2, static raft => raft.UseSessions<NotesV2>());
         WebApplication app = applications.AddWeb();
+
+        // This founder keeps the cluster at version 1, which does not have the command "b".
+        applications.AddWorker(static services => services.AddSingleton(new NotesV2(NotesV2.Mistake.SameVersion)));
         app.MapRaftCommands("/commands");
         app.MapPost("/busy", static () => Results.StatusCode(StatusCodes.Status503ServiceUnavailable));
         app.MapPost("/page", static () => "Welcome");

@@ -12,7 +12,7 @@ using Raft.Core.Transport;
 namespace Raft.Core.Groups.Runtime;
 
 /// <summary>The life of one group on this node: open, serve, close, and delete if the group was removed.</summary>
-internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId id)
+internal sealed class GroupReplica(GroupEnvironment shared, GroupSupervisor supervisor, string name, GroupId id)
 {
     private readonly TaskCompletionSource _removed = new(shared.Setup.Scheduler.CompletionOptions);
     private readonly TaskCompletionSource _outlasted = new(shared.Setup.Scheduler.CompletionOptions);
@@ -155,9 +155,9 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
             Record is { Phase: GroupPhase.Creating, Nodes: var nodes } && nodes.Contains(Setup.Node.Id)
                 ? new ClusterConfiguration(nodes)
                 : ClusterConfiguration.Empty;
-        RaftNodeOptions options = shared.NodeOptions with { Configuration = founders };
         var context = new GroupContext(name, id, Setup.Storage.StateDirectoryOf(id));
         object machine = Own(Setup.CreateStateMachine(context));
+        RaftNodeOptions options = shared.NodeOptions with { Configuration = founders, MaxFirstVersion = () => VersionOfOthers(machine) };
         IRaftTransport transport = Own(Setup.Transport.CreateTransport(id));
         RaftNode node = Own(CreateNode(options, storage, transport, machine, context.Clock));
         node.Start();
@@ -165,6 +165,14 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
         _group = new RaftGroup(context, node, machine, _client);
         return node;
     }
+
+    /// <summary>A new group must not activate a version that its older siblings await, because that would rule out a rollback.</summary>
+    private int VersionOfOthers(object machine) =>
+        supervisor
+            .Replicas.Select(static replica => replica.Group)
+            .Where(other => other is { Node.IsFounding: false } && other.GetStateMachine<object>().GetType() == machine.GetType())
+            .Max(static other => (int?)other!.Raft.Status.ActiveVersion)
+        ?? int.MaxValue;
 
     private RaftNode CreateNode(RaftNodeOptions options, IRaftStorage storage, IRaftTransport transport, object machine, LogClock clock) =>
         machine switch

@@ -57,7 +57,7 @@ internal sealed class GroupSupervisor(GroupEnvironment shared)
         CatalogState catalog = shared.Catalog.Local;
         foreach (GroupRecord group in catalog.Groups.Values.Where(group => !_replicas.ContainsKey(group.Id)))
         {
-            var replica = new GroupReplica(shared, group.Name, group.Id);
+            var replica = new GroupReplica(shared, this, group.Name, group.Id);
             _replicas[group.Id] = replica;
             replica.Start(stored.Contains(group.Id), stop);
         }

@@ -18,8 +18,9 @@ internal sealed class RestartRefusalTests
     public void A_refused_replica_names_the_member_and_keeps_the_rollback_possible()
     {
         using DurableCluster cluster = Running(3, () => new Counter());
+        cluster.Hosts.ForEach(host => Deploy(cluster, host, () => new Counter(version: 2)));
         DurableHost updated = cluster.Follower;
-        var faulty = new Counter(factor: 2);
+        var faulty = new Counter(factor: 2, version: 2);
         Deploy(cluster, updated, () => faulty);
         Add(cluster, times: 30);
 
@@ -153,9 +154,9 @@ internal sealed class RestartRefusalTests
 
     private sealed record RenamedTally(int Sum, string Padding);
 
-    private sealed class Counter(int factor = 1, string padding = "") : JsonStateMachine<Tally, int, int>(new(0, padding))
+    private sealed class Counter(int factor = 1, string padding = "", int version = 1) : JsonStateMachine<Tally, int, int>(new(0, padding))
     {
-        public override int Version => 2;
+        public override int Version => version;
 
         protected override int VersionOf(int command) => 1;
 

@@ -203,8 +203,13 @@ internal sealed class VersionTests
         public Rollout(int version, bool sessions = false)
         {
             Cluster.Hosts.ForEach(host => host.UsesSessions = sessions);
-            Cluster.Hosts.ForEach(host => Deploy(host, version));
-            Cluster.Pass(seconds: 2);
+
+            // A cluster that version 2 founds would start with that version active.
+            foreach (int deployed in Enumerable.Range(1, version))
+            {
+                Cluster.Hosts.ForEach(host => Deploy(host, deployed));
+                Cluster.Pass(seconds: 3);
+            }
         }
 
         public DurableCluster Cluster { get; } = new(3);
