@@ -22,6 +22,9 @@ public sealed partial class RaftCore
     /// </summary>
     internal ulong MinLogTerm { get; set; }
 
+    /// <summary>A log that ends before this index lacks committed entries. This node does not campaign with such a log.</summary>
+    internal ulong MinLogIndex { get; set; }
+
     /// <summary>How often a leader has shown this node that it lost entries.</summary>
     internal int DetectedLosses { get; private set; }
 

@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Raft.Core.Membership;
 
-/// <summary>Identity of one member of a cluster. Never reused after a removal. A member that lost its disk may rejoin under it.</summary>
+/// <summary>
+/// Identity of one member of a cluster. A removed node may be added again under it, and one that lost its disk may rejoin.
+/// </summary>
 /// <param name="Value">1 to <see cref="ulong.MaxValue"/>; 0 is <see cref="None"/>.</param>
 public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
 {

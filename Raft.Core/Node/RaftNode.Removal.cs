@@ -45,11 +45,12 @@ public sealed partial class RaftNode
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The cluster has removed this node, and its members are {Members}. Stop it; to use the server again, add it with a new id and without this node's data")]
+        Message = "The cluster has removed this node, and its members are {Members}. Stop it, or add it again")]
     private partial void LogRemoved(ClusterConfiguration members);
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The cluster has removed this node, and its members are {Members}. The node stops; to use the server again, add it with a new id and without this node's data")]
+        Message = "The cluster has removed this node, and its members are {Members}. "
+            + "The node stops; to use it again, start it with an empty data directory and add it")]
     private partial void LogRemovedAndStops(ClusterConfiguration members);
 }

@@ -36,7 +36,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
         if (options.NodeId == 0)
         {
             yield return $"{section}:NodeId is missing: set it to the number of this node"
-                + (options.Join ? ", which must be new to the cluster." : $", one of the keys of {section}:Peers.");
+                + (options.Join ? ", which no other member may have." : $", one of the keys of {section}:Peers.");
         }
     }
 

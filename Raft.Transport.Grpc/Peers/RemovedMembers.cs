@@ -3,8 +3,8 @@ using Raft.Core.Membership;
 namespace Raft.Transport.Grpc.Peers;
 
 /// <summary>
-/// Who was removed from the cluster for good: a member of a configuration before, and not of a committed one. What this process has not seen it does not
-/// know: a node that it has never heard of may be a new member. Safe to use from any thread.
+/// Who was removed from the cluster: a member of a configuration before, and not of a committed one. What this process has not seen it
+/// does not know: a node that it has never heard of may be a new member. Safe to use from any thread.
 /// </summary>
 internal sealed class RemovedMembers(TimeProvider time)
 {
@@ -14,12 +14,17 @@ internal sealed class RemovedMembers(TimeProvider time)
     private readonly Lock _gate = new();
     private readonly HashSet<NodeId> _seen = [];
     private volatile Dictionary<NodeId, long> _removedAt = [];
+    private volatile IReadOnlyList<NodeId> _members = [];
+
+    /// <summary>The members of the configuration in force.</summary>
+    public IReadOnlyList<NodeId> Members => _members;
 
     /// <summary>A configuration is in force, and may yet be taken back.</summary>
     public void See(ClusterConfiguration configuration)
     {
         lock (_gate)
         {
+            _members = configuration.Members;
             _seen.UnionWith(configuration.Members);
             if (_removedAt.Keys.Any(configuration.Contains))
             {
@@ -44,6 +49,18 @@ internal sealed class RemovedMembers(TimeProvider time)
             _removedAt = removedAt;
         }
     }
+
+    /// <summary>Forgets the removal of a node that a configuration has added again, before that configuration arrives here.</summary>
+    public void Readmit(NodeId node)
+    {
+        lock (_gate)
+        {
+            _removedAt = _removedAt.Where(removed => removed.Key != node).ToDictionary();
+        }
+    }
+
+    /// <summary>True for a node that was removed, however recently.</summary>
+    public bool HasLeft(NodeId node) => _removedAt.ContainsKey(node);
 
     /// <summary>True for a node that was removed, and has had the time to hear of it.</summary>
     public bool Contains(NodeId node) => _removedAt.TryGetValue(node, out long at) && time.GetElapsedTime(at) >= Grace;

@@ -30,7 +30,8 @@ public sealed class HostedRemovalTests
         await Eventually.Holds(() => cluster.EndOf(away).IsCancellationRequested, "the application ends");
         string[] lines = [.. cluster.Logs[away].Warnings.Where(static line => line.Contains("has removed this node", StringComparison.Ordinal))];
         string left = string.Join(' ', cluster.Ids.Where(id => id != away));
-        Assert.That(lines, Has.One.Contains($"its members are ({left})").And.Contain("The node stops; to use the server again, add it with a new id"));
+        Assert.That(lines, Has.One.Contains($"its members are ({left})")
+            .And.Contain("The node stops; to use it again, start it with an empty data directory"));
         Assert.That(cluster.Logs[away].Failures, Is.Empty);
         Assert.That(cluster.Node(away).Status.Failure, Is.Null);
     }

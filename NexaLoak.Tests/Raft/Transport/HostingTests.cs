@@ -119,7 +119,7 @@ public sealed class HostingTests
     }
 
     [TestCase("4", null, "Raft:Listen is missing: set it, or Raft:Peers:4")]
-    [TestCase("0", null, "which must be new to the cluster")]
+    [TestCase("0", null, "which no other member may have")]
     [TestCase("4", "10.0.0.4:7000", "Raft:Peers:4")]
     public void A_wrong_setting_of_a_node_that_joins_is_named_with_its_remedy(string id, string? address, string message)
     {

@@ -1,6 +1,7 @@
 using NUnit.Framework;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
+using Raft.Transport.Grpc.Peers;
 
 namespace NexaLoak.Tests.Transport;
 
@@ -78,6 +79,43 @@ public sealed class RemovedNodesTests
         one.Transport.UpdateMembers(cluster.Configuration(1, 2, 3));
 
         await GrpcRaftTransportTests.SendUntil(two, TransportCluster.Heartbeat(2, 1), () => !one.Listener.Messages.IsEmpty);
+    }
+
+    [Test]
+    public async Task A_node_that_missed_the_return_of_its_leader_accepts_it_on_the_word_of_a_member()
+    {
+        var time = new ManualTimeProvider();
+        await using var cluster = new TransportCluster(3);
+        TransportNode one = await StartWithout2(cluster, time);
+        TransportNode two = await cluster.StartAsync(2);
+        TransportNode three = await cluster.StartAsync(3);
+        time.Advance(_grace);
+        await GrpcRaftTransportTests.SendUntil(two, TransportCluster.Heartbeat(2, 1), () => WasRefused(two));
+        Assert.That(one.Listener.Messages, Is.Empty, "node 3 does not follow it yet");
+
+        await GrpcRaftTransportTests.SendUntil(two, TransportCluster.Heartbeat(2, 3), () => !three.Listener.Messages.IsEmpty);
+
+        await GrpcRaftTransportTests.SendUntil(two, TransportCluster.Heartbeat(2, 1), () => !one.Listener.Messages.IsEmpty);
+    }
+
+    [Test]
+    public async Task Heartbeats_from_around_its_removal_do_not_readmit_a_node()
+    {
+        var time = new ManualTimeProvider();
+        await using var cluster = new TransportCluster(3);
+        var removed = new RemovedMembers(time);
+        ReturnCheck check = null!;
+        check = new ReturnCheck(removed, _ => Task.FromResult(check.Leader), time);
+        removed.See(cluster.Configuration(1, 2, 3));
+        check.OnHeartbeat(new NodeId(2));
+        removed.See(cluster.Configuration(1, 3));
+        removed.Settle(cluster.Configuration(1, 3));
+        time.Advance(_grace);
+        check.OnHeartbeat(new NodeId(2));
+
+        await check.VerifyAsync(new NodeId(2));
+
+        Assert.That(removed.Contains(new NodeId(2)), Is.True);
     }
 
     private static bool WasRefused(TransportNode node) => node.Log.Warnings.Any(static w => w.Contains("was removed", StringComparison.Ordinal));

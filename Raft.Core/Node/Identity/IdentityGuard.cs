@@ -19,6 +19,7 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
 
     private readonly Dictionary<NodeId, PeerIdentity> _peers = [];
     private ClusterConfiguration? _members;
+    private bool _isVoter = core.Configuration.IsVoter(core.Id);
     private int _detectedLosses;
     private long _ticks;
 
@@ -85,6 +86,22 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
         {
             _members = core.CommittedConfiguration;
             own.Merge();
+        }
+
+        FollowOwnVote();
+    }
+
+    /// <summary>
+    /// A removed node that returns empty replays the configurations in which it voted before. It has forgotten what it acknowledged then,
+    /// so it must not campaign in them: with other such nodes it could form their majority, and overwrite committed entries.
+    /// </summary>
+    private void FollowOwnVote()
+    {
+        bool wasVoter = _isVoter;
+        _isVoter = core.Configuration.IsVoter(core.Id);
+        if (_isVoter && !wasVoter && !core.IsRejoining && core.LastLogId.Index < core.LeaderCommitIndex)
+        {
+            own.SetMinLogIndex(core.LeaderCommitIndex);
         }
     }
 

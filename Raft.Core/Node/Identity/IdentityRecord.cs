@@ -5,8 +5,8 @@ namespace Raft.Core.Node.Identity;
 /// <summary>What a node stores about identities, and sends with every message.</summary>
 /// <remarks>
 /// A version byte, 1; then as LEB128 the cluster ID, its first term, the storage ID and the roster's digest. The roster may follow: a
-/// count, then member, generation and storage ID of each admission; then the state's flags and the term of the last recovery.
-/// Older versions end earlier. Readers ignore further bytes.
+/// count, then member, generation and storage ID of each admission; then the state's flags, the term of the last recovery and
+/// the minimum log index. Older versions end earlier. Readers ignore further bytes.
 /// </remarks>
 /// <param name="Cluster">The node's history.</param>
 /// <param name="Storage">The ID of its storage.</param>
@@ -32,9 +32,12 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
     /// <summary>The term of the last recovery, which reset the roster; 0 if there was none. Older versions do not say.</summary>
     public ulong? RecoveryTerm { get; init; }
 
+    /// <summary>The node campaigns once its log has reached this index. Stored after <see cref="RecoveryTerm"/>, never sent.</summary>
+    public ulong MinLogIndex { get; init; }
+
     public byte[] Encode()
     {
-        byte[] bytes = new byte[2 + (Leb128.MaxBytes * (6 + (3 * (Roster?.Admissions.Count ?? 0))))];
+        byte[] bytes = new byte[2 + (Leb128.MaxBytes * (7 + (3 * (Roster?.Admissions.Count ?? 0))))];
         bytes[0] = Version;
         Span<byte> rest = bytes.AsSpan(1);
         Write(ref rest, Cluster.Id, Cluster.FirstTerm, Storage, RosterDigest);
@@ -53,7 +56,7 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
 
             if (RecoveryTerm is { } recoveryTerm)
             {
-                Write(ref rest, recoveryTerm);
+                Write(ref rest, MinLogIndex > 0 ? [recoveryTerm, MinLogIndex] : [recoveryTerm]);
             }
         }
 
@@ -78,6 +81,7 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
         StorageRoster? roster = DecodeRoster(ref rest);
         ulong flags = Leb128.TryRead(ref rest, out ulong read) ? read : 0;
         record = record with { RecoveryTerm = Leb128.TryRead(ref rest, out ulong recoveryTerm) ? recoveryTerm : null };
+        record = record with { MinLogIndex = Leb128.TryRead(ref rest, out ulong minLogIndex) ? minLogIndex : 0 };
         return roster is null ? null
             : record with { Roster = roster, IsDiverged = (flags & DivergedFlag) != 0, IsCopied = (flags & CopiedFlag) != 0 };
     }

@@ -23,7 +23,7 @@ internal sealed class OwnIdentity
             IdentityRecord record = IdentityRecord.Decode(stored)
                 ?? throw new StorageCorruptedException("The storage's identity record is damaged, or a newer version wrote it.");
             (Cluster, IsDiverged, IsCopied) = (record.Cluster, record.IsDiverged, record.IsCopied);
-            RecoveryTerm = record.RecoveryTerm ?? 0;
+            (RecoveryTerm, core.MinLogIndex) = (record.RecoveryTerm ?? 0, record.MinLogIndex);
             SetRoster(Normalize(record.Roster ?? StorageRoster.Empty));
         }
     }
@@ -88,6 +88,12 @@ internal sealed class OwnIdentity
         }
     }
 
+    public void SetMinLogIndex(ulong index)
+    {
+        _core.MinLogIndex = index;
+        Store();
+    }
+
     /// <summary>Merges a peer's roster. A recovery voids all earlier admissions and losses, whichever of them a node hears first.</summary>
     public void MergeRosterOf(IdentityRecord peer)
     {
@@ -98,7 +104,7 @@ internal sealed class OwnIdentity
 
         if (peer.RecoveryTerm > RecoveryTerm && peer.Cluster == Cluster)
         {
-            RecoveryTerm = peer.RecoveryTerm.Value;
+            (RecoveryTerm, _core.MinLogIndex) = (peer.RecoveryTerm.Value, 0);
             SetRoster(Normalize(roster));
             Store();
         }
@@ -145,7 +151,7 @@ internal sealed class OwnIdentity
     {
         (_short, _full) = (null, null);
         Version++;
-        var record = new IdentityRecord(Cluster, Storage, Roster) { RecoveryTerm = RecoveryTerm };
+        var record = new IdentityRecord(Cluster, Storage, Roster) { RecoveryTerm = RecoveryTerm, MinLogIndex = _core.MinLogIndex };
         return _core.WriteIdentity((record with { IsDiverged = IsDiverged, IsCopied = IsCopied }).Encode());
     }
 }
