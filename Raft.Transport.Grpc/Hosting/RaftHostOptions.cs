@@ -39,6 +39,12 @@ public sealed class RaftHostOptions
     /// <inheritdoc cref="RaftNodeOptions.WaitForAllFounders"/>
     public bool WaitForAllFounders { get; set; }
 
+    /// <summary>
+    /// The bearer token that callers of <see cref="RaftAdminEndpoints.MapRaftAdmin"/> must send: at least 16 printable ASCII characters,
+    /// or <c>null</c> or empty for none.
+    /// </summary>
+    public string? AdminToken { get; set; }
+
     /// <summary>The node's credentials.</summary>
     public RaftTlsOptions Tls { get; } = new();
 

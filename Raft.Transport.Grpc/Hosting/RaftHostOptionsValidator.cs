@@ -14,6 +14,8 @@ namespace Raft.Transport.Grpc.Hosting;
 /// <param name="section">The section's path, which prefixes the keys in messages.</param>
 internal sealed class RaftHostOptionsValidator(string section) : IValidateOptions<RaftHostOptions>
 {
+    private const int MinTokenLength = 16;
+
     public ValidateOptionsResult Validate(string? name, RaftHostOptions options)
     {
         string[] problems = [.. Identity(options), .. Members(options), .. Tls(options), .. Listen(options), .. Node(options), .. Limits(options)];
@@ -142,6 +144,8 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
             ("MaxStaleness", options.MaxStaleness > TimeSpan.Zero, "greater than zero, such as 00:00:01"),
             ("ChecksumInterval", options.ChecksumInterval > TimeSpan.Zero, "greater than zero, such as 00:00:10"),
             ("StopTimeout", options.StopTimeout > TimeSpan.Zero, "greater than zero, such as 00:00:00.9"),
+            ("AdminToken", options.AdminToken?.Trim() is null or "" || IsToken(options.AdminToken.Trim()),
+                $"at least {MinTokenLength} printable ASCII characters, such as the output of 'openssl rand -hex 32'"),
             ("MailboxCapacity", options.MailboxCapacity >= 1, "at least 1"),
             ("EventCapacity", options.EventCapacity >= 1, "at least 1"),
             ("MaxWriteStallTicks", options.MaxWriteStallTicks >= 1, $"at least 1; a few times {section}:Consensus:ElectionTicks is typical"),
@@ -153,6 +157,8 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
         ];
         return rules.Where(static rule => !rule.Holds).Select(rule => $"{section}:{rule.Key} must be {rule.Bound}.");
     }
+
+    private static bool IsToken(string text) => text.Length >= MinTokenLength && !text.AsSpan().ContainsAnyExceptInRange(' ', '~');
 
     private IEnumerable<string> Limits(RaftHostOptions options)
     {

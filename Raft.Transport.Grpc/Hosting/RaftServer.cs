@@ -55,6 +55,7 @@ internal sealed class RaftServer(
             {
                 _routes = new ExchangeRoutes(endpoints, transport, inbound.Ended);
                 _routes.Map();
+                application.GetRequiredService<PeerRoutes>().AddServer(endpoints);
             })
             .Build();
         await _services

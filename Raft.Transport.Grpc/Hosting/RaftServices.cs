@@ -75,6 +75,7 @@ public static class RaftServices
         services.AddSingleton(CreateNode);
         services.AddSingleton<IRaft>(static provider => provider.GetRequiredService<RaftNode>());
         services.AddSingleton<InboundCalls>();
+        services.AddSingleton<PeerRoutes>();
         services.AddSingleton<NodeDependents>();
         services.AddHostedService<RaftHostedService>();
         return new RaftBuilder(services);

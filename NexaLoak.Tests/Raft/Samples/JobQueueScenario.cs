@@ -7,7 +7,10 @@ namespace NexaLoak.Tests.Samples;
 /// <summary>What the job queue has to stand, as three processes on loopback and a fourth that joins.</summary>
 internal sealed class JobQueueScenario : IDisposable
 {
-    private readonly HttpClient _client = new() { Timeout = Eventually.Limit };
+    private readonly HttpClient _client = new()
+    {
+        Timeout = Eventually.Limit, DefaultRequestHeaders = { Authorization = new("Bearer", SampleProcess.AdminToken) },
+    };
     private readonly string _data = Directory.CreateTempSubdirectory("job-queue-").FullName;
     private readonly List<SampleProcess> _nodes = [];
 
@@ -30,7 +33,7 @@ internal sealed class JobQueueScenario : IDisposable
         IPEndPoint fourth = LoopbackPort.Reserve();
         queue._nodes.Add(new SampleProcess(program, 4, fourth, LoopbackPort.Reserve(), queue.FolderOf(4)));
         string members = await queue.AddVoterAsync(4, fourth);
-        Assert.That(members, Does.Contain('4'));
+        Assert.That(members, Does.Contain("\"id\": 4"));
         Assert.That(await queue.PostAsync(queue._nodes[3], "/jobs?text=last"), Is.Not.Null, "the new node serves");
 
         SampleProcess leader = await queue.FindLeaderAsync();
@@ -87,17 +90,20 @@ internal sealed class JobQueueScenario : IDisposable
         return answer.Length == 0 ? null : Parse<Job>(answer);
     }
 
-    // An election leaves the outcome unknown (504). The next leader may still be at the change, or have finished it (both 409).
+    // An election leaves the outcome unknown (504), and the next leader may still be at the change (409).
     private async Task<string> AddVoterAsync(int id, IPEndPoint address)
     {
+        await Eventually.Holds(
+            () => _nodes[id - 1].Output.Contains("Application started", StringComparison.Ordinal), "the new node listens");
         bool wasUnknown = false;
-        return await SendUntilAsync(HttpMethod.Post, _nodes[0], $"/members/{id}?address=http://{address}", (status, text) =>
+        string change = $$"""{"add":[{"id":{{id}},"address":"http://{{address}}"}]}""";
+        return await SendUntilAsync(HttpMethod.Patch, _nodes[0], "/raft/members", IsDone, change);
+
+        bool IsDone(HttpStatusCode status, string text)
         {
             wasUnknown |= status == HttpStatusCode.GatewayTimeout;
-            return wasUnknown && status is HttpStatusCode.GatewayTimeout or HttpStatusCode.Conflict
-                ? text.EndsWith(" already.", StringComparison.Ordinal)
-                : IsAnswered(status, text);
-        });
+            return !(wasUnknown && status is HttpStatusCode.GatewayTimeout or HttpStatusCode.Conflict) && IsAnswered(status, text);
+        }
     }
 
     private static bool IsAnswered(HttpStatusCode status, string text)
@@ -109,7 +115,8 @@ internal sealed class JobQueueScenario : IDisposable
     /// <summary>The answer, once the process is up. The queue itself waits for a leader.</summary>
     private Task<string> SendAsync(HttpMethod method, SampleProcess node, string path) => SendUntilAsync(method, node, path, IsAnswered);
 
-    private async Task<string> SendUntilAsync(HttpMethod method, SampleProcess node, string path, Func<HttpStatusCode, string, bool> isDone)
+    private async Task<string> SendUntilAsync(
+        HttpMethod method, SampleProcess node, string path, Func<HttpStatusCode, string, bool> isDone, string? body = null)
     {
         string? text = null;
         await Eventually.HoldsAsync(
@@ -118,6 +125,7 @@ internal sealed class JobQueueScenario : IDisposable
                 try
                 {
                     using var request = new HttpRequestMessage(method, new Uri(node.ApiAddress, path));
+                    request.Content = body is null ? null : new StringContent(body);
                     using HttpResponseMessage answer = await _client.SendAsync(request);
                     text = await answer.Content.ReadAsStringAsync();
                     return isDone(answer.StatusCode, text);

@@ -6,6 +6,8 @@ namespace NexaLoak.Tests.Samples;
 /// <summary>One process of a sample on loopback.</summary>
 internal sealed class SampleProcess : IDisposable
 {
+    public const string AdminToken = "the-token-of-the-samples";
+
     private readonly ProgramRun _process;
 
     /// <summary>Starts a node that founds its cluster.</summary>
@@ -41,7 +43,8 @@ internal sealed class SampleProcess : IDisposable
 
             // Requests would fill the log, and an ending process does not wait long for it.
             "--Logging:LogLevel:Microsoft.AspNetCore=Warning", "--Raft:ClusterId=sample", $"--Raft:NodeId={node}", "--Raft:Snapshots:Entries=1",
-            "--Raft:Transport:AllowPlaintextOnLoopback=true", $"--Raft:Transport:Advertise={ApiAddress}", .. members,
+            "--Raft:Transport:AllowPlaintextOnLoopback=true", $"--Raft:Transport:Advertise={ApiAddress}", $"--Raft:AdminToken={AdminToken}",
+            .. members,
         ];
         _process = ProgramRun.StartTree(["-C", data, .. words], line => TestContext.Progress.WriteLine($"{node}: {line}"));
     }

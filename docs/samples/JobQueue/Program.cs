@@ -1,6 +1,5 @@
 using JobQueue;
 using OpenTelemetry.Metrics;
-using Raft.Core.Membership;
 using Raft.Core.Node;
 using Raft.Core.Sessions;
 using Raft.Storage.Faster;
@@ -24,6 +23,7 @@ var app = builder.Build();
 app.UseLeaderRedirect();
 app.MapHealthChecks("/health");
 app.MapPrometheusScrapingEndpoint();
+app.MapRaftAdmin();
 
 // Any node accepts these. The client forwards each order to the leader, and it is applied once, however often it is retried.
 var (jobs, client) = (app.Services.GetRequiredService<Jobs>(), app.Services.GetRequiredService<RaftClient>());
@@ -50,10 +50,4 @@ app.MapGet("/jobs/watch", async (long after, IRaft raft, CancellationToken ct) =
         return await jobs.ReadAsync(raft, ct);
     }
 });
-
-// Only the leader can change who belongs to the cluster; another node sends the client there.
-app.MapPost("/members/{id}", async (ulong id, string address, IRaft raft, CancellationToken ct)
-    => (await raft.ChangeMembershipAsync(ConfigurationChange.Empty.AddVoter(new NodeId(id), address), cancellationToken: ct)).ToString());
-app.MapDelete("/members/{id}", async (ulong id, IRaft raft, CancellationToken ct)
-    => (await raft.ChangeMembershipAsync(ConfigurationChange.Empty.Remove(new NodeId(id)), cancellationToken: ct)).ToString());
 app.Run();

@@ -15,6 +15,7 @@ builder.Services.AddRaft(builder.Configuration.GetSection("Raft"))
 var app = builder.Build();
 app.UseLeaderRedirect();
 app.MapRaftProbes();
+app.MapRaftAdmin();
 app.MapPut("/kv/{key}", async (string key, string value, IRaft raft, CancellationToken ct)
     => (await raft.ForwardAsync(KeyValueStore.Put(key, value), ct)).Index);
 app.MapGet("/kv/{key}", async (string key, IRaft raft, KeyValueStore store, CancellationToken ct)
