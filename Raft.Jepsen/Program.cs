@@ -3,7 +3,7 @@ using Raft.Jepsen.Commands;
 
 const int UsageError = 2;
 
-var root = new RootCommand("Proves the Raft library right, or finds where it is not.")
+var root = new RootCommand("Tests Raft services and the Raft library under faults.")
 {
     SimCommand.Create(), SimNodesCommand.Create(), MutantsCommand.Create(), StorageCommand.Create(), ServeCommand.Create(),
     RunCommand.Create(),

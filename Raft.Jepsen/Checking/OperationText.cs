@@ -40,7 +40,8 @@ internal static class OperationText
     private static IEnumerable<KeyValuePair<string, long>> Sorted(BalancesValue balances) =>
         balances.Balances.OrderBy(account => account.Key, StringComparer.Ordinal);
 
-    private static string End(HistoryOperation operation)
+    /// <summary>How an operation ended.</summary>
+    public static string End(HistoryOperation operation)
     {
         string reply = operation.Completion?.Reply is { } text ? $", reply '{text}'" : "";
         string error = operation.Completion?.Error is { } why ? $" ({why})" : "";

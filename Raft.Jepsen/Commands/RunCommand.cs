@@ -18,12 +18,24 @@ internal static class RunCommand
 
     private static readonly string[] TargetKinds = [.. Enum.GetNames<TargetKind>().Select(name => name.ToLowerInvariant())];
 
+    private static readonly Argument<string[]> Program = new("PROGRAM")
+    {
+        Description = "After --: your service and its arguments, to test in place of the built-in store. It must read the Raft settings "
+            + "and the Data directory from its configuration, call MapRaftAdmin, and serve POST /v1/operations.",
+    };
+    private static readonly Option<TimeSpan?> StartTimeout = new("--start-timeout")
+    {
+        Description = "Time for the nodes to start and elect a leader; 1m for a PROGRAM and 3m otherwise if not given.",
+        HelpName = "TIME",
+        CustomParser = result => DurationParser.Parse(result),
+    };
     private static readonly Option<long> Nodes = Bounded("--nodes", "Members of the cluster.", 3, FewestNodes, MostNodes);
     private static readonly Option<TimeSpan> Time =
         CommonOptions.Duration("--time", "For how long clients work and faults happen.", TimeSpan.FromMinutes(1));
     private static readonly Option<string> Work = new("--workload")
     {
-        Description = "What clients ask for.", HelpName = string.Join('|', CommonOptions.Workloads), DefaultValueFactory = _ => CommonOptions.Workloads[^1],
+        Description = "What clients ask for. A PROGRAM gets append unless you name register or bank.",
+        HelpName = string.Join('|', CommonOptions.Workloads), DefaultValueFactory = _ => CommonOptions.Workloads[^1],
     };
     private static readonly Option<long> Concurrency = Bounded("--concurrency", "Clients at a time.", 10, 1, MostClients);
     private static readonly Option<long> Rate = Bounded("--rate", "Requests a second that all clients together try for.", 200, 1, MostRate);
@@ -36,7 +48,9 @@ internal static class RunCommand
     };
     private static readonly Option<string[]> Nemeses = new("--nemesis")
     {
-        Description = "Faults, one or several with commas between them.",
+        Description = "Faults, one or several with commas between them. "
+            + $"A PROGRAM gets {string.Join(',', NemesisCatalog.ProgramDefaults)} if not given. "
+            + "powercut and the packet faults of link need root; fsync, slowdisk, diskfull and clock need a C compiler.",
         HelpName = string.Join(',', NemesisCatalog.Names),
         CustomParser = ParseNemeses,
     };
@@ -82,7 +96,7 @@ internal static class RunCommand
                 + "with 1 when it is not, with 2 when it could not tell.")
         {
             Nodes, Time, Work, Concurrency, Rate, Network, Nemeses, Storm, Rounds, Target, CutPower, LeaderWithin, Out, Seed, Json, KeepData, Tick, SnapshotEntries,
-            MaxStaleness, Leases, Planted,
+            MaxStaleness, Leases, Planted, StartTimeout, Program,
         };
         command.Validators.Add(Validate);
         command.SetAction(RunAsync);
@@ -91,6 +105,15 @@ internal static class RunCommand
 
     private static void Validate(CommandResult result)
     {
+        if (result.GetResult(Program) is { Tokens: [var first, ..] } && !first.Value.StartsWith('-'))
+        {
+            ValidateForProgram(result);
+        }
+        else if (result.GetResult(Program) is { Tokens: [var unknown, ..] })
+        {
+            result.AddError($"There is no option '{unknown.Value}'.");
+        }
+
         if (result.GetResult(Rounds) is { } rounds)
         {
             if (rounds.Tokens is [var token] && !(long.TryParse(token.Value, out long count) && count is >= 1 and <= int.MaxValue))
@@ -109,21 +132,58 @@ internal static class RunCommand
         }
     }
 
+    private static void ValidateForProgram(CommandResult result)
+    {
+        if (result.GetResult(Planted) is { Implicit: false })
+        {
+            result.AddError("--plant puts a bug into the built-in store, so it cannot be used with a program.");
+        }
+
+        if (result.GetResult(Work) is { Tokens: [{ Value: "session" or "mixed" } workload] })
+        {
+            result.AddError($"--workload {workload.Value} needs the built-in store. For a program, use append, register or bank.");
+        }
+    }
+
+    /// <summary>Without the separator, a mistyped option or its value would be taken for a program.</summary>
+    private static void RequireSeparator(ParseResult parsed, string[] program)
+    {
+        int separated = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count();
+        if (program.Length != separated)
+        {
+            throw new HarnessException(
+                $"'{program[0]}' is not an option. To test a program, put -- before it: raft-jepsen run -- dotnet App.dll");
+        }
+
+        if (program.Length == 0 && parsed.Tokens.Any(token => token.Type == TokenType.DoubleDash))
+        {
+            throw new HarnessException("No program follows --. Name one, as in: raft-jepsen run -- dotnet App.dll");
+        }
+    }
+
     private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancellationToken)
     {
+        string[] program = parsed.GetValue(Program) ?? [];
+        bool isUserProgram = program.Length > 0;
         ulong seed = parsed.GetValue(Seed) ?? (ulong)Random.Shared.Next();
         var options = new RunOptions
         {
+            Program = program,
+            StartTimeout = parsed.GetValue(StartTimeout) ?? RunOptions.DefaultStartTimeout(isUserProgram),
             Nodes = (int)parsed.GetValue(Nodes),
             Time = parsed.GetValue(Time),
             Rounds = (int?)parsed.GetValue(Rounds),
             RoundTarget = parsed.GetValue(Target) is { } target ? Enum.Parse<TargetKind>(target, ignoreCase: true) : null,
             RoundsCutPower = parsed.GetValue(CutPower),
-            Workload = Enum.Parse<Workload>(parsed.GetValue(Work)!, ignoreCase: true),
+            Workload = isUserProgram && parsed.GetResult(Work) is { Implicit: true }
+                ? Workload.Append
+                : Enum.Parse<Workload>(parsed.GetValue(Work)!, ignoreCase: true),
             Concurrency = (int)parsed.GetValue(Concurrency),
             Rate = (int)parsed.GetValue(Rate),
             Network = Enum.Parse<NetworkKind>(parsed.GetValue(Network)!, ignoreCase: true),
-            Nemeses = parsed.GetValue(Nemeses) ?? [],
+            Nemeses = isUserProgram && parsed.GetResult(Nemeses) is null && parsed.GetValue(Rounds) is null
+                ? NemesisCatalog.ProgramDefaults
+                : parsed.GetValue(Nemeses) ?? [],
             IsStorm = parsed.GetValue(Storm),
             Folder = parsed.GetValue(Out) ?? $"run-{seed}",
             Seed = seed,
@@ -137,6 +197,12 @@ internal static class RunCommand
         };
         return VerdictExit.OfAsync(parsed.InvocationConfiguration.Error, async stop =>
         {
+            RequireSeparator(parsed, program);
+            if (!OperatingSystem.IsLinux())
+            {
+                throw new HarnessException("A run needs Linux. Use a Linux container or virtual machine.");
+            }
+
             TextWriter output = parsed.InvocationConfiguration.Output;
             bool json = parsed.GetValue(Json);
             var run = new ClusterRun(options, CommandOf(options), line => (json ? TextWriter.Null : output).WriteLine(line));
@@ -162,6 +228,16 @@ internal static class RunCommand
         if (result.Problems.Count > MostProblems)
         {
             output.WriteLine($"… and {result.Problems.Count - MostProblems} more, in results.json.");
+        }
+
+        if (result.Timeline is { } timeline)
+        {
+            output.WriteLine($"\n{timeline}\n");
+        }
+
+        if (result.Coverage is { Reads: var reads, Writes: var writes })
+        {
+            output.WriteLine($"Succeeded before the faults ended: {reads.Ok} of {reads.Sent} reads, {writes.Ok} of {writes.Sent} writes.");
         }
 
         if (result.Appends is { } appends)
@@ -212,8 +288,16 @@ internal static class RunCommand
         words.AddRange(options.LeaderWithin is { } limit ? [$"{LeaderWithin.Name} {Milliseconds(limit)}"] : []);
         words.AddRange(options.Leases ? [Leases.Name] : []);
         words.AddRange(options.Plant != Plant.None ? [$"{Planted.Name} {CommonOptions.NameOf(options.Plant)}"] : []);
+        bool hasOwnTimeout = options.StartTimeout != RunOptions.DefaultStartTimeout(options.Program.Count > 0);
+        words.AddRange(hasOwnTimeout ? [$"{StartTimeout.Name} {Milliseconds(options.StartTimeout)}"] : []);
+        words.AddRange(options.Program.Count > 0 ? ["--", .. options.Program.Select(Quote)] : []);
         return string.Join(' ', words);
     }
+
+    private static string Quote(string word)
+        => word.Length > 0 && word.All(c => char.IsAsciiLetterOrDigit(c) || "_-./:=,+@".Contains(c, StringComparison.Ordinal))
+            ? word
+            : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
     private static string Milliseconds(TimeSpan time) => string.Create(CultureInfo.InvariantCulture, $"{time.TotalMilliseconds}ms");
 

@@ -56,6 +56,11 @@ internal static class ServeCommand
     private static readonly Option<TimeSpan> MaxStaleness = CommonOptions.MaxStaleness();
     private static readonly Option<bool> Leases = CommonOptions.Leases();
     private static readonly Option<Plant> Planted = CommonOptions.Plant();
+    private static readonly Option<string?> AdminToken = new("--admin-token")
+    {
+        Description = "Open the admin routes below /raft to callers with this bearer token.",
+        HelpName = "TOKEN",
+    };
     private static readonly Option<bool> Child = new("--child")
     {
         Description = "End when the process that started this one ends, however that is. Reads the standard input until its end.",
@@ -65,7 +70,7 @@ internal static class ServeCommand
     {
         var command = new Command("serve", "Runs one node of a replicated store until it is told to stop (SIGTERM or Ctrl-C).")
         {
-            Id, Members, Join, Peers, Api, Data, Tls, Tick, SnapshotEntries, MaxStaleness, Leases, Planted, Child,
+            Id, Members, Join, Peers, Api, Data, Tls, Tick, SnapshotEntries, MaxStaleness, Leases, Planted, AdminToken, Child,
         };
         command.Validators.Add(Validate);
         command.SetAction(RunAsync);
@@ -90,7 +95,7 @@ internal static class ServeCommand
         arguments.AddRange(options.Members.Count == 0 ? [Join.Name] : [Members.Name, string.Join(',', options.Members)]);
         arguments.AddRange(options.Tls is { } folder ? [Tls.Name, folder] : []);
         arguments.AddRange(options.Leases ? [Leases.Name] : []);
-        arguments.AddRange(options.IsChild ? [Child.Name] : []);
+        arguments.AddRange(options.AdminToken is { } token ? [AdminToken.Name, token] : []);
         return arguments;
     }
 
@@ -132,6 +137,7 @@ internal static class ServeCommand
             MaxStaleness = parsed.GetValue(MaxStaleness),
             Leases = parsed.GetValue(Leases),
             Plant = parsed.GetValue(Planted),
+            AdminToken = parsed.GetValue(AdminToken),
             IsChild = parsed.GetValue(Child),
         };
         try

@@ -1,11 +1,14 @@
 using System.Collections.Concurrent;
 using System.Net;
+using System.Security.Cryptography;
 using Raft.Core.Membership;
+using Raft.Jepsen.Commands;
 using Raft.Jepsen.Running.Clients;
 using Raft.Jepsen.Running.Disks;
 using Raft.Jepsen.Running.Faults;
 using Raft.Jepsen.Running.Network;
 using Raft.Jepsen.Running.Processes;
+using Raft.Jepsen.Running.Programs;
 using Raft.Jepsen.Serving;
 using Raft.Jepsen.Workloads;
 using Raft.Transport.Grpc.Security;
@@ -24,6 +27,7 @@ internal sealed class Cluster : IStoreNodes, IAsyncDisposable
     private readonly ClusterCertificateAuthority _authority =
         ClusterCertificateAuthority.Create(ServeOptions.ClusterId, time: new EarlierTime(CertificateAge));
     private readonly ConcurrentDictionary<ulong, bool> _claims = new();
+    private readonly string _adminToken = RandomNumberGenerator.GetHexString(32);
     private readonly Lock _lock = new();
     private volatile NodeProcess[] _nodes = [];
     private readonly List<FaultSettings> _faults = [];
@@ -37,7 +41,7 @@ internal sealed class Cluster : IStoreNodes, IAsyncDisposable
     /// <exception cref="HarnessException">There are no addresses for them, or the folder can't be written.</exception>
     public Cluster(RunOptions options, RunFolder folder, INodeNetwork network, FaultShim? shim = null)
     {
-        (_options, _folder, _shim, Network, Api) = (options, folder, shim, network, new NodeApi(network));
+        (_options, _folder, _shim, Network, Api) = (options, folder, shim, network, new NodeApi(network, _adminToken));
         NodeId[] members = [.. Enumerable.Range(1, options.Nodes).Select(id => new NodeId((ulong)id))];
         foreach (NodeId _ in members)
         {
@@ -60,8 +64,16 @@ internal sealed class Cluster : IStoreNodes, IAsyncDisposable
     /// <summary>Where a node serves clients.</summary>
     public IPEndPoint ApiOf(ulong node) => Network.Api(node);
 
+    /// <summary>The nodes run a user's program, and not the test store.</summary>
+    public bool RunsUserProgram => _options.Program.Count > 0;
+
+    /// <summary>The address under which a node becomes a member.</summary>
+    public string MemberAddressOf(ulong node) => RunsUserProgram ? Network.SharedAddressOf(node) : Network.Peers.Own(new NodeId(node));
+
     public Task<Answer> PostAsync(ulong node, string path, byte[] body, TimeSpan limit, CancellationToken cancellationToken = default)
-        => Api.PostAsync(ApiOf(node), path, body, limit, cancellationToken);
+        => RunsUserProgram
+            ? Api.PostAndLingerAsync(ApiOf(node), path, body, limit, cancellationToken)
+            : Api.PostAsync(ApiOf(node), path, body, limit, cancellationToken);
 
     /// <summary>The node with an id; <c>null</c> when it does not belong to the cluster any more.</summary>
     public NodeProcess? Find(ulong id) => Array.Find(_nodes, node => node.Id == id);
@@ -98,7 +110,7 @@ internal sealed class Cluster : IStoreNodes, IAsyncDisposable
     public async Task<IReadOnlyList<NodeReport>> ReportsAsync(CancellationToken cancellationToken = default)
     {
         NodeReport?[] reports = await Task.WhenAll(
-            _nodes.Select(node => Api.ReportAsync(node.Id, ApiOf(node.Id), ReportLimit, cancellationToken))).ConfigureAwait(false);
+            _nodes.Select(node => Api.ReportAsync(ApiOf(node.Id), ReportLimit, cancellationToken))).ConfigureAwait(false);
         return [.. reports.OfType<NodeReport>()];
     }
 
@@ -121,7 +133,7 @@ internal sealed class Cluster : IStoreNodes, IAsyncDisposable
         lock (_lock)
         {
             ulong id = ++_lastId;
-            Network.Add(id);
+            Network.Add(id, RunsUserProgram ? socket => Find(id)?.HasSocket(socket) == true : null);
             IssueCertificate(id);
             NodeDisk? disk = _options.NeedsDisks ? new NodeDisk(_folder.Disk(id)) : null;
             string data = disk?.Data ?? _folder.Data(id);
@@ -138,14 +150,17 @@ internal sealed class Cluster : IStoreNodes, IAsyncDisposable
                 MaxStaleness = _options.MaxStaleness,
                 Leases = _options.Leases,
                 Plant = _options.Plant,
-                IsChild = true,
+                AdminToken = _adminToken,
             };
+            NodeLaunch launch = RunsUserProgram
+                ? ProgramSettings.Launch(_options.Program, options, Network)
+                : new NodeLaunch(id, data, [.. NodeProgram.Command, .. ServeCommand.Arguments(options)]);
             var launcher = new ChildLauncher(() =>
             {
                 Network.Enter(id);
                 disk?.Enter();
             });
-            var node = new NodeProcess(launcher, options, _folder.Log(id), _shim is null ? null : AddFaults(id, data, _shim), disk);
+            var node = new NodeProcess(launcher, launch, _folder.Log(id), _shim is null ? null : AddFaults(id, data, _shim), disk);
             _nodes = [.. _nodes, node];
             return node;
         }

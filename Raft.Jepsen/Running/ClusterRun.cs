@@ -7,6 +7,7 @@ using Raft.Jepsen.Running.Disks;
 using Raft.Jepsen.Running.Faults;
 using Raft.Jepsen.Running.Nemeses;
 using Raft.Jepsen.Running.Network;
+using Raft.Jepsen.Running.Programs;
 using Raft.Jepsen.Simulation;
 using Raft.Jepsen.Workloads;
 
@@ -23,7 +24,9 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
     /// <summary>Changes that must be acknowledged when the faults are over.</summary>
     private const int ChangesAfterFaults = 20;
 
-    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(3);
+    private const int MaxTimelines = 20;
+
+    private static readonly TimeSpan MaxExtension = TimeSpan.FromSeconds(30);
 
     private readonly List<string> _broken = [];
     private readonly List<string> _undecided = [];
@@ -47,6 +50,11 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         await using INodeNetwork network = choice.Network;
         var folder = new RunFolder(options.Folder);
         tell($"Network: {choice}");
+        if (!Environment.IsPrivilegedProcess)
+        {
+            tell("Without root, there is no 'powercut', and 'link' does not drop, duplicate, reorder or corrupt packets.");
+        }
+
         PrepareTools(folder);
         RunResult result;
         Load load;
@@ -103,28 +111,34 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         Task watching = watch.RunAsync(endOfWatch.Token);
         try
         {
-            await ActAsync(cluster, load, stop).ConfigureAwait(false);
+            await ActAsync(cluster, load, watch, stop).ConfigureAwait(false);
         }
         finally
         {
             await endOfWatch.CancelAsync().ConfigureAwait(false);
             await watching.ConfigureAwait(false);
             _sightings = watch.Sightings;
+            _broken.AddRange(watch.Divergence is { } divergence && !_broken.Contains(divergence) ? [divergence] : []);
         }
     }
 
-    private async Task ActAsync(Cluster cluster, Load load, CancellationToken stop)
+    private async Task ActAsync(Cluster cluster, Load load, LeaderWatch watch, CancellationToken stop)
     {
         try
         {
-            await cluster.StartAllAsync().ConfigureAwait(false);
-            await AwaitLeaderAsync(cluster, stop).ConfigureAwait(false);
+            await Startup.RunAsync(cluster, options.StartTimeout, stop).ConfigureAwait(false);
+            if (cluster.RunsUserProgram)
+            {
+                await new ContractCheck(cluster, options).RunAsync(stop).ConfigureAwait(false);
+            }
+
             RequireShim(cluster);
-            await WorkAsync(cluster, load, stop).ConfigureAwait(false);
+            await WorkAsync(cluster, load, watch, stop).ConfigureAwait(false);
             long healed = Stopwatch.GetTimestamp();
             _converged = await Convergence.AwaitAsync(cluster, stop).ConfigureAwait(false);
             _convergedAfter = Stopwatch.GetElapsedTime(healed).TotalSeconds;
-            tell($"All nodes agree after {_convergedAfter:0.0} s: leader {_converged.Leader}, applied {_converged.Applied}, state {_converged.Hash}.");
+            string state = _converged.Hash is { } hash ? $", state {hash}" : "";
+            tell($"All nodes agree after {_convergedAfter:0.0} s: leader {_converged.Leader}, applied {_converged.Applied}{state}.");
             await FinalReader.RunAsync(load, stop).ConfigureAwait(false);
         }
         catch (Exception error) when (error is DivergenceException or MisbehaviourException)
@@ -141,29 +155,10 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         }
     }
 
-    private static async Task AwaitLeaderAsync(Cluster cluster, CancellationToken stop)
-    {
-        long began = Stopwatch.GetTimestamp();
-        while (await cluster.LeaderAsync(stop).ConfigureAwait(false) is null)
-        {
-            if (cluster.Nodes.FirstOrDefault(node => node.HasDied) is { } dead)
-            {
-                throw new HarnessException($"Node {dead.Id} ended at once with code {dead.ExitCode}: {string.Join(" | ", dead.LastLines)}");
-            }
-
-            if (Stopwatch.GetElapsedTime(began) > StartLimit)
-            {
-                throw new HarnessException($"No leader was elected within {StartLimit.TotalSeconds} s. See the logs of the nodes.");
-            }
-
-            await Task.Delay(PollMs, stop).ConfigureAwait(false);
-        }
-    }
-
     /// <summary>A shim that was not loaded, as into a program that is linked otherwise, would let every run be valid.</summary>
     private void RequireShim(Cluster cluster)
     {
-        if (_shim is not null && cluster.Nodes.FirstOrDefault(node => node.Faults?.AnsweredBy != node.Pid) is { } without)
+        if (_shim is not null && cluster.Nodes.FirstOrDefault(node => !node.HasProcess(node.Faults!.AnsweredBy)) is { } without)
         {
             throw new HarnessException(
                 $"The library of faults does not answer in the process of node {without.Id}, so nothing would come of its faults. See its log.");
@@ -171,17 +166,20 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
     }
 
     /// <summary>Load and faults, until the faults are healed, changes are acknowledged again, and the last request has ended.</summary>
-    private async Task WorkAsync(Cluster cluster, Load load, CancellationToken stop)
+    private async Task WorkAsync(Cluster cluster, Load load, LeaderWatch watch, CancellationToken stop)
     {
+        tell(options.Nemeses.Count > 0
+            ? $"Injecting {string.Join(", ", options.Nemeses)} for {options.Time.TotalSeconds} s."
+            : "Clients work.");
         var service = new ServiceWatch(() => load.Acknowledged, LongestBreak(options.Rate), TimeProvider.System);
         var context = new NemesisContext(cluster, load.Recorder, service, options.IsStorm, options.Tick, stop);
         _nemeses = [.. options.Nemeses.Select(name => NemesisCatalog.Create(name, load))];
         using var endOfFaults = CancellationTokenSource.CreateLinkedTokenSource(stop);
         using var endOfLoad = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task lasting = LastAsync(context, load, endOfFaults.Token);
+        Task lasting = LastAndExtendAsync(context, load, endOfFaults.Token);
         Task noting = service.RunAsync(endOfFaults.Token);
         Task working = load.RunAsync(endOfLoad.Token);
-        Task watching = WatchAsync(cluster, endOfLoad.Token);
+        Task watching = WatchAsync(cluster, watch, endOfLoad.Token);
         Task[] harming = [.. _nemeses.Select((nemesis, number) => Task.Run(
             () => nemesis.RunAsync(context, _streams.Open(RandomPurpose.Nemesis, number + 1), endOfFaults.Token), CancellationToken.None))];
         try
@@ -211,6 +209,19 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
 
     /// <summary>Time without an acknowledged change that shows that there is no service: less than an election takes, but for clients that ask so seldom.</summary>
     private static TimeSpan LongestBreak(int rate) => TimeSpan.FromSeconds(Math.Max(0.5, 10.0 / rate));
+
+    /// <summary>A short run, or one on a slow machine, goes on until it has had the chance to test something.</summary>
+    private async Task LastAndExtendAsync(NemesisContext context, Load load, CancellationToken stop)
+    {
+        await LastAsync(context, load, stop).ConfigureAwait(false);
+        long ended = Stopwatch.GetTimestamp();
+        while (IsIncomplete() && Stopwatch.GetElapsedTime(ended) < MaxExtension)
+        {
+            await Task.Delay(PollMs, stop).ConfigureAwait(false);
+        }
+
+        bool IsIncomplete() => Math.Min(load.Reads, load.Acknowledged) < RunCoverage.MinOk || _nemeses.Any(each => !each.HasTried);
+    }
 
     /// <summary>For the time of the run, or for all rounds of kills.</summary>
     private async Task LastAsync(NemesisContext context, Load load, CancellationToken stop)
@@ -242,14 +253,18 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
     }
 
     /// <summary>A node that ends by itself has met something that it can't go on with.</summary>
-    private async Task WatchAsync(Cluster cluster, CancellationToken end)
+    private static async Task WatchAsync(Cluster cluster, LeaderWatch watch, CancellationToken end)
     {
         while (!end.IsCancellationRequested)
         {
+            if (watch.Divergence is { } divergence)
+            {
+                throw new DivergenceException(divergence);
+            }
+
             if (cluster.Nodes.FirstOrDefault(node => node.HasDied) is { } dead)
             {
-                _broken.Add($"Node {dead.Id} ended by itself with code {dead.ExitCode}: {string.Join(" | ", dead.LastLines.TakeLast(3))}");
-                return;
+                throw new MisbehaviourException($"Node {dead.Id} ended by itself with code {dead.ExitCode}. {dead.DescribeOutput()}");
             }
 
             await Task.Delay(PollMs, end).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -275,7 +290,16 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
     private static History ReadHistory(RunFolder folder)
     {
         using TextReader reader = File.OpenText(folder.History);
-        History history = HistoryReader.Read(reader);
+        History history;
+        try
+        {
+            history = HistoryReader.Read(reader);
+        }
+        catch (HistoryFormatException error)
+        {
+            throw new HarnessException($"The nodes' answers do not fit the operations. See {folder.History}, {error.Message}", error);
+        }
+
         foreach (KeyKind kind in Enum.GetValues<KeyKind>())
         {
             using TextWriter edn = File.CreateText(folder.Edn(kind.ToString().ToLowerInvariant()));
@@ -285,14 +309,30 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         return history;
     }
 
+    /// <returns>The first timeline; <c>null</c> if there is no finding.</returns>
+    private string? WriteTimelines(RunFolder folder, History history, HistoryVerdict verdict)
+    {
+        string[] timelines =
+            [.. verdict.Findings.Take(MaxTimelines).Select(finding => FindingTimeline.Write(finding, history, _sightings))];
+        if (timelines.Length > 0)
+        {
+            File.WriteAllText(folder.Timeline, string.Join("\n\n", timelines) + "\n");
+        }
+
+        return timelines.FirstOrDefault();
+    }
+
     private RunResult Judge(RunFolder folder, Load load, RunNetwork network, long began)
     {
         History history = ReadHistory(folder);
         RunPictures.Write(folder, history, _sightings);
         HistoryVerdict verdict = new HistoryChecker().Check(history);
         _broken.AddRange(verdict.Findings.Select(finding => finding.ToString()));
-        _undecided.AddRange(verdict.Undecided);
+        _undecided.AddRange(_healedNs is null ? [] : verdict.Undecided);
         RequireLeaderInTime();
+        Dictionary<string, int> strikes = _nemeses.ToDictionary(nemesis => nemesis.Name, nemesis => nemesis.Strikes);
+        RunCoverage? coverage = _healedNs is { } healed ? RunCoverage.Of(history, healed, strikes) : null;
+        _undecided.AddRange(_broken.Count + _undecided.Count == 0 ? coverage!.FindGaps() : []);
         var outcomes = history.Operations.GroupBy(operation => operation.Outcome).ToDictionary(group => group.Key, group => group.LongCount());
         return new RunResult
         {
@@ -304,7 +344,9 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
                 outcome => outcome.ToString().ToLowerInvariant(), outcome => outcomes.GetValueOrDefault(outcome)),
             AcknowledgedWrites = load.Acknowledged,
             Appends = AppendTally.Of(history),
-            Strikes = _nemeses.ToDictionary(nemesis => nemesis.Name, nemesis => nemesis.Strikes),
+            Strikes = strikes,
+            Coverage = coverage,
+            Timeline = WriteTimelines(folder, history, verdict),
             StrikesAtWork = _nemeses.Sum(nemesis => nemesis.StrikesAtWork),
             Storm = options.IsStorm,
             Tools = _tools.Count == 0 ? null : _tools,

@@ -20,10 +20,12 @@ internal static class Convergence
     {
         long began = Stopwatch.GetTimestamp();
         int agreed = 0, differed = 0;
+        ulong? committed = null;
         while (true)
         {
-            IReadOnlyList<NodeReport> reports = await cluster.ReportsAsync(stop).ConfigureAwait(false);
-            bool settled = IsSettled(cluster, reports);
+            IReadOnlyList<NodeReport> reports = await ReadAsync(cluster, stop).ConfigureAwait(false);
+            committed ??= reports.FirstOrDefault(report => report is { IsLeader: true, IsSettled: true })?.Commit;
+            bool settled = IsSettled(cluster, reports, committed);
             bool same = settled && reports.All(report => report.Hash == reports[0].Hash);
             agreed = same ? agreed + 1 : 0;
             differed = settled && !same ? differed + 1 : 0;
@@ -47,12 +49,27 @@ internal static class Convergence
         }
     }
 
-    private static bool IsSettled(Cluster cluster, IReadOnlyList<NodeReport> reports)
+    /// <summary>A user's program has no hash. Its nodes compare their own checksums, which <see cref="LeaderWatch"/> follows.</summary>
+    private static async Task<IReadOnlyList<NodeReport>> ReadAsync(Cluster cluster, CancellationToken stop)
+    {
+        IReadOnlyList<NodeReport> reports = await cluster.ReportsAsync(stop).ConfigureAwait(false);
+        return cluster.RunsUserProgram
+            ? reports
+            : [.. (await Task.WhenAll(reports.Select(WithHashAsync)).ConfigureAwait(false)).Where(report => report.Hash is not null)];
+
+        async Task<NodeReport> WithHashAsync(NodeReport report)
+            => report with { Hash = await cluster.Api.HashAsync(cluster.ApiOf(report.Node), stop).ConfigureAwait(false) };
+    }
+
+    /// <summary>A user's program may never stop writing, so its nodes only have to reach what was committed when the wait began.</summary>
+    private static bool IsSettled(Cluster cluster, IReadOnlyList<NodeReport> reports, ulong? committed)
     {
         NodeReport? leader = reports.FirstOrDefault(report => report.IsLeader);
         return leader is not null && reports.Count == cluster.Nodes.Count
             && reports.All(report => report.Leader == leader.Node && report.Term == leader.Term)
-            && reports.All(report => report.Applied == leader.Last && report.Commit == leader.Last && report.Last == leader.Last);
+            && reports.All(report => cluster.RunsUserProgram
+                ? report.IsSettled && report.Applied >= committed
+                : report.Applied == leader.Last && report.Commit == leader.Last && report.Last == leader.Last);
     }
 
     private static string Describe(IReadOnlyList<NodeReport> reports)
@@ -62,5 +79,5 @@ internal static class Convergence
 
     private static string Describe(NodeReport report)
         => $"node {report.Node} is {report.Role} in term {report.Term} of leader {report.Leader}, last {report.Last}, committed {report.Commit}, "
-            + $"applied {report.Applied}, state {report.Hash}";
+            + $"applied {report.Applied}{(report.Hash is null ? "" : $", state {report.Hash}")}";
 }

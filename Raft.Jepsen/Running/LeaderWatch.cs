@@ -6,7 +6,10 @@ using Raft.Jepsen.Running.Processes;
 
 namespace Raft.Jepsen.Running;
 
-/// <summary>Asks all nodes again and again whether they lead. A node that does not answer keeps nobody waiting but those who ask it.</summary>
+/// <summary>
+/// Asks all nodes again and again whether they lead or have diverged. A node that does not answer keeps nobody waiting but those who
+/// ask it.
+/// </summary>
 internal sealed class LeaderWatch(Cluster cluster, HistoryRecorder recorder)
 {
     private const int PollMs = 100;
@@ -15,6 +18,9 @@ internal sealed class LeaderWatch(Cluster cluster, HistoryRecorder recorder)
 
     private readonly ConcurrentQueue<LeaderSighting> _sightings = new();
     private readonly ConcurrentDictionary<ulong, Task> _asking = new();
+
+    /// <summary>The first report of a node whose state differs; <c>null</c> if there was none.</summary>
+    public string? Divergence { get; private set; }
 
     /// <summary>What the nodes said, by time.</summary>
     public IReadOnlyList<LeaderSighting> Sightings => [.. _sightings.OrderBy(sighting => sighting.TimeNs)];
@@ -40,7 +46,12 @@ internal sealed class LeaderWatch(Cluster cluster, HistoryRecorder recorder)
 
     private async Task AskAsync(ulong node)
     {
-        NodeReport? report = await cluster.Api.ReportAsync(node, cluster.ApiOf(node), AnswerLimit, CancellationToken.None).ConfigureAwait(false);
+        NodeReport? report = await cluster.Api.ReportAsync(cluster.ApiOf(node), AnswerLimit, CancellationToken.None).ConfigureAwait(false);
+        if (report is { Divergence: { } reason })
+        {
+            Divergence ??= $"Node {node} reports that the replicas differ: {reason}";
+        }
+
         if (report is { IsLeader: true })
         {
             _sightings.Enqueue(new LeaderSighting(recorder.ElapsedNs, node, report.Term));

@@ -26,6 +26,9 @@ internal sealed class RunFolder
     /// <summary>Who said when that it leads, one JSON object a line.</summary>
     public string Leaders => Path.Combine(Root, "leaders.jsonl");
 
+    /// <summary>The findings in the order of time.</summary>
+    public string Timeline => Path.Combine(Root, "timeline.txt");
+
     private string Nodes => Path.Combine(Root, "nodes");
 
     /// <summary>The part of the history about keys of one kind, in the form of Jepsen.</summary>

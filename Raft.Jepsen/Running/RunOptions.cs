@@ -8,6 +8,15 @@ namespace Raft.Jepsen.Running;
 /// <summary>What a run does.</summary>
 internal sealed record RunOptions
 {
+    /// <summary>The user's program and its arguments; empty for the test store.</summary>
+    public IReadOnlyList<string> Program { get; init; } = [];
+
+    /// <summary>The default of <see cref="StartTimeout"/>.</summary>
+    public static TimeSpan DefaultStartTimeout(bool isUserProgram) => TimeSpan.FromMinutes(isUserProgram ? 1 : 3);
+
+    /// <summary>Time for all nodes to answer and elect a leader, and then for each first operation of a user's program.</summary>
+    public TimeSpan StartTimeout { get; init; } = DefaultStartTimeout(isUserProgram: false);
+
     /// <summary>Members of the cluster.</summary>
     public int Nodes { get; init; } = 3;
 
@@ -71,7 +80,8 @@ internal sealed record RunOptions
     /// <summary>What its clients do.</summary>
     public LoadOptions Load => new()
     {
-        Workload = Workload, Concurrency = Concurrency, Rate = Rate, Leases = Leases, StalenessBound = StalenessBound,
+        Workload = Workload, Concurrency = Concurrency, Rate = Rate, StalenessBound = StalenessBound,
+        Leases = Leases && Program.Count == 0, OnlyLinearizable = Program.Count > 0,
     };
 
     /// <summary>How old, by a right clock, what a bounded read sees may be: more than by that of a node whose clock is made slow.</summary>

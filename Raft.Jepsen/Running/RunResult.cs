@@ -40,6 +40,13 @@ internal sealed record RunResult
     /// <summary>Strikes of each nemesis.</summary>
     public required IReadOnlyDictionary<string, int> Strikes { get; init; }
 
+    /// <summary>How much was tested; <c>null</c> when the faults did not begin.</summary>
+    public RunCoverage? Coverage { get; init; }
+
+    /// <summary>The timeline of the first finding; <c>null</c> when the history has none.</summary>
+    [JsonIgnore]
+    public string? Timeline { get; init; }
+
     /// <summary>How many of all these strikes met a cluster that answered requests.</summary>
     public int StrikesAtWork { get; init; }
 

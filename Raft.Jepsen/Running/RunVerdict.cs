@@ -9,6 +9,6 @@ internal enum RunVerdict
     /// <summary>Something happened that must not.</summary>
     Invalid = 1,
 
-    /// <summary>The run or the check did not come to an end.</summary>
+    /// <summary>The run or the check did not come to an end, or too little was tested.</summary>
     CouldNotTell = 2,
 }

@@ -28,9 +28,6 @@ namespace Raft.Jepsen.Serving;
 /// <summary>Runs one node of the store on the shipped packages, from its start until it is told to stop.</summary>
 internal sealed class NodeServer(ServeOptions options)
 {
-    // A node that lags by less than this part of a snapshot's entries gets them one by one, and no snapshot.
-    private const ulong TrailingShare = 4;
-
     /// <summary>Runs the node until the process is told to stop.</summary>
     /// <exception cref="HarnessException">It can't start, or could not go on.</exception>
     public async Task RunAsync()
@@ -114,6 +111,7 @@ internal sealed class NodeServer(ServeOptions options)
     {
         raft.ClusterId = ServeOptions.ClusterId;
         raft.NodeId = options.Id.Value;
+        raft.AdminToken = options.AdminToken;
         raft.Join = options.Members.Count == 0;
         raft.Listen = RaftHostOptions.ListenNowhere;
         foreach (NodeId member in raft.Join ? [options.Id] : options.Members)
@@ -137,7 +135,7 @@ internal sealed class NodeServer(ServeOptions options)
         {
             LeaseReads = options.Leases,
             TickMicroseconds = (long)options.Tick.TotalMicroseconds,
-            TrailingEntries = options.SnapshotEntries / TrailingShare,
+            TrailingEntries = options.TrailingEntries,
         };
     }
 
@@ -154,6 +152,7 @@ internal sealed class NodeServer(ServeOptions options)
     {
         app.UseRouting();
         app.MapRaft();
+        app.MapRaftAdmin();
         app.MapStore();
         return app.Services.GetRequiredService<RaftNode>();
     }

@@ -8,9 +8,6 @@ namespace Raft.Jepsen.Serving;
 /// </summary>
 internal sealed partial class ParentWatch : IDisposable
 {
-    /// <summary>The line on the standard output that says that from now on the process dies with its parent, also while it is suspended.</summary>
-    public const string Announcement = "This node ends with the process that started it.";
-
     private const int SetParentDeathSignal = 1; // PR_SET_PDEATHSIG
     private const int Kill = 9; // SIGKILL
     private const int ParentGone = 1;
@@ -28,7 +25,6 @@ internal sealed partial class ParentWatch : IDisposable
 
         var watch = new Thread(AwaitEndOfInput) { IsBackground = true, Name = "parent watch" };
         watch.Start();
-        Console.Out.WriteLine(Announcement);
     }
 
     public void Dispose() => Array.ForEach(_ignored, signal => signal.Dispose());

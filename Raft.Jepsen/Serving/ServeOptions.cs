@@ -1,4 +1,5 @@
 using System.Net;
+using Raft.Core.Consensus;
 using Raft.Core.Membership;
 
 namespace Raft.Jepsen.Serving;
@@ -35,6 +36,12 @@ internal sealed record ServeOptions
 
     /// <summary>Commands after which a snapshot is taken.</summary>
     public ulong SnapshotEntries { get; init; } = 200;
+
+    /// <summary>A node that lags by no more than this gets entries, and no snapshot.</summary>
+    public ulong TrailingEntries => Math.Min(SnapshotEntries / 4, new RaftOptions().MaxTrailingEntries);
+
+    /// <summary>Opens the admin routes to callers with this token; <c>null</c> keeps them closed.</summary>
+    public string? AdminToken { get; init; }
 
     /// <summary>The leader serves reads by lease.</summary>
     public bool Leases { get; init; }

@@ -13,7 +13,7 @@ internal sealed record Answer(Outcome Outcome)
     /// <summary>What the node answered, in JSON; undefined when it did not.</summary>
     public JsonElement Body { get; init; }
 
-    /// <summary>What the node answered, when it was no JSON.</summary>
+    /// <summary>What the node answered, as bytes.</summary>
     public ReadOnlyMemory<byte> Bytes { get; init; }
 
     /// <summary>Why it was not carried out, or why nobody knows.</summary>
@@ -33,15 +33,17 @@ internal sealed record Answer(Outcome Outcome)
     public static Answer Unclear(string error) => new(Outcome.Unknown) { Error = error };
 
     /// <summary>What an answer of a node tells its client.</summary>
-    /// <exception cref="InvalidOperationException">The request was malformed, so the client is wrong.</exception>
+    /// <exception cref="HarnessException">The node does not understand the request.</exception>
     public static Answer Of(StoreAnswer answer)
     {
         var status = (HttpStatusCode)answer.Status;
         Outcome outcome = status switch
         {
-            HttpStatusCode.OK => Outcome.Ok,
-            HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable => Outcome.Fail,
-            HttpStatusCode.BadRequest => throw new InvalidOperationException($"A request was malformed: {Encoding.UTF8.GetString(answer.Body)}"),
+            HttpStatusCode.OK or HttpStatusCode.Created or HttpStatusCode.Accepted or HttpStatusCode.NoContent => Outcome.Ok,
+            HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable or HttpStatusCode.TemporaryRedirect => Outcome.Fail,
+            HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.NotFound
+                or HttpStatusCode.MethodNotAllowed or HttpStatusCode.UnsupportedMediaType
+                => throw new HarnessException($"The node answered with {Describe(answer)}. Serve that operation without authentication."),
             _ => Outcome.Unknown,
         };
         if (answer.IsBinary)
@@ -49,28 +51,64 @@ internal sealed record Answer(Outcome Outcome)
             return new Answer(outcome) { Bytes = answer.Body, Error = outcome == Outcome.Ok ? null : $"status {answer.Status}" };
         }
 
-        using JsonDocument document = JsonDocument.Parse(answer.Body);
-        JsonElement body = document.RootElement.Clone();
+        JsonElement body = ParseOrUndefined(answer.Body);
         return new Answer(outcome)
         {
             Body = body,
-            Error = body.TryGetProperty("error", out JsonElement error) ? error.GetString() : null,
-            Leader = body.TryGetProperty("leader", out JsonElement leader) ? leader.GetUInt64() : 0,
-            Run = body.TryGetProperty("run", out JsonElement run) ? run.GetInt64() : null,
+            Bytes = answer.Body,
+            Error = outcome == Outcome.Ok ? null : Find(body, "error", JsonValueKind.String)?.GetString() ?? Describe(answer),
+            Leader = Find(body, "leader", JsonValueKind.Number) is { } leader && leader.TryGetUInt64(out ulong id) ? id : 0,
+            Run = Find(body, "run", JsonValueKind.Number) is { } run && run.TryGetInt64(out long number) ? number : null,
             IsRefusal = status == HttpStatusCode.Conflict,
         };
     }
 
+    /// <summary>The status and the beginning of the body, on one line.</summary>
+    public static string Describe(StoreAnswer answer)
+        => answer.Body.Length == 0 ? $"status {answer.Status}" : $"status {answer.Status}: {Excerpt(answer.Body)}";
+
     /// <summary>What a read saw; <c>null</c> when the key was absent.</summary>
+    /// <exception cref="HarnessException">The answer is not that to a read.</exception>
     public HistoryValue? Seen()
     {
-        JsonElement value = Body.GetProperty("value");
-        return value.ValueKind switch
+        try
         {
-            JsonValueKind.Null => null,
-            JsonValueKind.Number => new NumberValue(value.GetInt64()),
-            JsonValueKind.Array => new ListValue([.. value.EnumerateArray().Select(element => element.GetInt64())]),
-            _ => new BalancesValue(value.EnumerateObject().ToDictionary(account => account.Name, account => account.Value.GetInt64())),
-        };
+            JsonElement value = Body.GetProperty("value");
+            return value.ValueKind switch
+            {
+                JsonValueKind.Null => null,
+                JsonValueKind.Number => new NumberValue(value.GetInt64()),
+                JsonValueKind.Array => new ListValue([.. value.EnumerateArray().Select(element => element.GetInt64())]),
+                _ => new BalancesValue(value.EnumerateObject().ToDictionary(account => account.Name, account => account.Value.GetInt64())),
+            };
+        }
+        catch (Exception error) when (error is InvalidOperationException or KeyNotFoundException or FormatException)
+        {
+            throw new HarnessException($$"""A read was answered with '{{Excerpt(Bytes.Span)}}'. Answer like {"value":[1,2]}.""", error);
+        }
+    }
+
+    private static string Excerpt(ReadOnlySpan<byte> body)
+    {
+        string text = Encoding.UTF8.GetString(body[..Math.Min(body.Length, 300)]);
+        return string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries)).TrimEnd('.');
+    }
+
+    private static JsonElement? Find(JsonElement body, string name, JsonValueKind kind)
+        => body.ValueKind == JsonValueKind.Object && body.TryGetProperty(name, out JsonElement value) && value.ValueKind == kind
+            ? value
+            : null;
+
+    /// <summary>Only the answer to a read has to be JSON.</summary>
+    private static JsonElement ParseOrUndefined(byte[] body)
+    {
+        try
+        {
+            return body.AsSpan().TrimStart(" \t\r\n"u8) is [(byte)'{', ..] ? JsonElement.Parse(body) : default;
+        }
+        catch (JsonException)
+        {
+            return default;
+        }
     }
 }

@@ -24,6 +24,7 @@ internal sealed class Load
 
     private readonly RandomStreams _streams;
     private long _acknowledged;
+    private long _reads;
 
     /// <summary>Makes the clients.</summary>
     /// <param name="options">What they do.</param>
@@ -53,6 +54,9 @@ internal sealed class Load
     /// <summary>Changes that were acknowledged so far.</summary>
     public long Acknowledged => Interlocked.Read(ref _acknowledged);
 
+    /// <summary>Reads that have succeeded so far.</summary>
+    public long Reads => Interlocked.Read(ref _reads);
+
     /// <summary>Runs all clients until they are told to stop; each ends what it is at.</summary>
     public Task RunAsync(CancellationToken stop)
         => Task.WhenAll(Enumerable.Range(0, Options.Concurrency).Select(number =>
@@ -80,6 +84,9 @@ internal sealed class Load
 
     /// <summary>Counts a change that was acknowledged.</summary>
     public void Acknowledge() => Interlocked.Increment(ref _acknowledged);
+
+    /// <summary>Counts a read that succeeded.</summary>
+    public void CountRead() => Interlocked.Increment(ref _reads);
 
     /// <summary>Waits until changes have been acknowledged.</summary>
     /// <param name="before">How many were when the waiting began.</param>

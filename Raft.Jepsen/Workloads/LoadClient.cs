@@ -105,6 +105,10 @@ internal sealed class LoadClient
             {
                 _load.Acknowledge();
             }
+            else if (answer.Outcome == Outcome.Ok)
+            {
+                _load.CountRead();
+            }
         }
         else if (answer.Leader != 0 && answer.Leader != node)
         {

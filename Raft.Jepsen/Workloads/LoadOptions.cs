@@ -15,6 +15,9 @@ internal sealed record LoadOptions
     /// <summary>Leaders serve reads by lease.</summary>
     public required bool Leases { get; init; }
 
+    /// <summary>All reads are linearizable ones, because the nodes know no other kind.</summary>
+    public bool OnlyLinearizable { get; init; }
+
     /// <summary>How old, by a right clock, what a bounded read sees may be.</summary>
     public required TimeSpan StalenessBound { get; init; }
 }

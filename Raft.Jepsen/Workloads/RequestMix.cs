@@ -35,7 +35,7 @@ internal sealed class RequestMix(LoadOptions options, RandomStream random)
     {
         < 4 => ClientRequest.Read(key.Name),
         < 6 => ClientRequest.Read(key.Name, options.Leases ? RequestedConsistency.Lease : RequestedConsistency.Linearizable),
-        < 9 => ClientRequest.Read(key.Name, RequestedConsistency.Follower),
+        var dice when dice < 9 || options.OnlyLinearizable => ClientRequest.Read(key.Name, RequestedConsistency.Follower),
         _ => ClientRequest.StaleRead(key.Name, (long)options.StalenessBound.TotalNanoseconds),
     };
 

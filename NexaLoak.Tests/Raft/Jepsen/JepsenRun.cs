@@ -1,6 +1,5 @@
 using System.Text.Json;
 using NUnit.Framework;
-using Raft.Jepsen.Serving;
 
 namespace NexaLoak.Tests.Jepsen;
 
@@ -41,9 +40,9 @@ internal sealed class JepsenRun : IDisposable
         return result;
     }
 
-    /// <summary>Waits until this many nodes run, and are bound to the harness.</summary>
+    /// <summary>Waits until this many nodes run, and know a leader.</summary>
     public Task NodesRunAsync(int count)
-        => Eventually.Holds(() => Enumerable.Range(1, count).All(node => Log(node).Contains(ParentWatch.Announcement)), $"{count} nodes run", Limit);
+        => Eventually.Holds(() => Enumerable.Range(1, count).All(node => Log(node).Contains(" in term ")), $"{count} nodes run", Limit);
 
     /// <summary>Waits until no process of a node runs any more.</summary>
     public Task NodesAreGoneAsync() => Eventually.Holds(() => NodePids().Count == 0, "all nodes are gone", Limit);
@@ -71,7 +70,8 @@ internal sealed class JepsenRun : IDisposable
         Directory.Delete(_parent, recursive: true);
     }
 
-    private string Log(int node)
+    /// <summary>What a node has written so far.</summary>
+    public string Log(int node)
     {
         string file = Path.Combine(Folder, $"node-{node}.log");
         return File.Exists(file) ? File.ReadAllText(file) : "";

@@ -3,6 +3,7 @@ using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using NUnit.Framework;
 using Raft.Core.Membership;
+using Raft.Jepsen.Commands;
 using Raft.Jepsen.Running.Processes;
 using Raft.Jepsen.Serving;
 
@@ -13,10 +14,6 @@ namespace NexaLoak.Tests.Jepsen;
 [Slow]
 internal sealed class NodeProcessTests
 {
-    // A node that takes a signal for a request to stop is gone after half of this.
-    private const int LooksAtASignalled = 20;
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(50);
-
     /// <summary>A pause may end after its node was replaced.</summary>
     [Test]
     public async Task A_node_that_is_gone_can_be_suspended_and_resumed_by_those_who_do_not_know_it_yet()
@@ -30,25 +27,20 @@ internal sealed class NodeProcessTests
     }
 
     /// <summary>
-    /// Linux sends SIGHUP to all that a shell started when it ends while one of them is suspended, and a terminal SIGINT to all at a Ctrl-C. That is no
-    /// node which gives up.
+    /// Linux sends SIGHUP to all that a shell started when it ends while one of them is suspended, and a terminal SIGINT to all at a
+    /// Ctrl-C. Both go to process groups of the terminal's session.
     /// </summary>
-    [TestCase("HUP")]
-    [TestCase("INT")]
+    [Test]
     [Long]
-    public async Task A_node_goes_on_when_the_shell_or_the_terminal_of_the_run_signals(string signal)
+    public async Task A_node_is_outside_the_session_of_the_run_and_stops_in_order()
     {
         using var folder = new TempDirectory();
         await using NodeProcess node = Create(folder);
         await node.StartAsync();
         await Eventually.Holds(() => node.LastLines.Any(line => line.Contains("Leader in term", StringComparison.Ordinal)), "the node leads");
 
-        await ProgramRun.SignalAsync(node.Pid, signal);
-        for (int look = 0; look < LooksAtASignalled; look++)
-        {
-            await Task.Delay(BetweenLooks);
-            Assert.That(node.IsAlive, Is.True, "nobody asked it to stop");
-        }
+        string session = File.ReadLines($"/proc/{node.Pid}/status").Single(line => line.StartsWith("NSsid:", StringComparison.Ordinal));
+        Assert.That(session, Does.EndWith($"\t{node.Pid}"));
 
         await node.StopAsync();
 
@@ -66,9 +58,9 @@ internal sealed class NodeProcessTests
             Peers = new AddressPattern($"http://{peers}".Replace($".{id}:", ".{to}:", StringComparison.Ordinal)),
             Api = LoopbackPort.Reserve(),
             Data = Path.Combine(folder.Path, "data"),
-            IsChild = true,
         };
-        return new NodeProcess(new ChildLauncher(() => { }), options, Path.Combine(folder.Path, "log"));
+        var launch = new NodeLaunch(id, options.Data, [.. NodeProgram.Command, .. ServeCommand.Arguments(options)]);
+        return new NodeProcess(new ChildLauncher(() => { }), launch, Path.Combine(folder.Path, "log"));
     }
 
     /// <summary>Nodes that run something else than was built would prove nothing, and those that compile themselves start late.</summary>

@@ -25,6 +25,9 @@ internal sealed class RunCommandTests
     [TestCase("--leader-within soon", "not a duration")]
     [TestCase("--plant roses", "no bug 'roses'")]
     [TestCase("--seed minus", "minus")]
+    [TestCase("--tiem 5s", "no option '--tiem'")]
+    [TestCase("--plant amnesia -- app", "cannot be used with a program")]
+    [TestCase("--workload mixed -- app", "use append, register or bank")]
     public void Bad_options_are_explained(string options, string explanation)
     {
         ParseResult parsed = Root().Parse(["run", .. options.Split(' ')]);
@@ -42,6 +45,17 @@ internal sealed class RunCommandTests
         Assert.That(
             output.ToString(),
             Is.EqualTo($"raft-jepsen: {folder.Path} is there already, and nothing in it is overwritten. Name a new folder with --out.\n"));
+    }
+
+    [TestCase("dotnet app.dll", "put -- before it")]
+    [TestCase("60s -- app", "'60s' is not an option")]
+    [TestCase("--", "No program follows --")]
+    public async Task A_program_must_follow_the_separator(string arguments, string explanation)
+    {
+        using var output = new StringWriter();
+        var configuration = new InvocationConfiguration { Output = output, Error = output };
+        Assert.That(await Root().Parse(["run", .. arguments.Split(' ')]).InvokeAsync(configuration), Is.EqualTo(2));
+        Assert.That(output.ToString(), Does.Contain(explanation));
     }
 
     private static RootCommand Root() => new() { RunCommand.Create() };

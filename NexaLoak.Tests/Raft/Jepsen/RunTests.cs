@@ -140,6 +140,16 @@ internal sealed class RunTests
     }
 
     [Test]
+    public async Task A_fault_that_cannot_happen_makes_the_run_inconclusive()
+    {
+        using var run = new JepsenRun("--nodes", "1", "--time", "1s", "--nemesis", "partition");
+        (int code, JsonElement result) = await run.EndAsync();
+        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((2, "could_not_tell")), result.ToString());
+        Assert.That(result.GetProperty("coverage").GetProperty("missing_faults").ToString(), Is.EqualTo("""["partition"]"""));
+        Assert.That(result.GetProperty("problems")[0].GetString(), Does.Contain("'partition' never happened"));
+    }
+
+    [Test]
     public async Task Nodes_die_with_a_harness_that_is_killed_also_when_they_are_suspended()
     {
         using var run = new JepsenRun("--time", "10m");

@@ -50,7 +50,7 @@ internal sealed class ServeCommandTests
             Tls = "tls",
             Leases = true,
             Plant = Plant.LocalReads,
-            IsChild = true,
+            AdminToken = "a-token-for-the-tests",
         };
         Assert.That(Root().Parse([.. ServeCommand.Arguments(options)]).Errors, Is.Empty);
         Assert.That(options.Peers.Way(new NodeId(3), new NodeId(2)), Is.EqualTo("https://127.1.3.2:7000"));

@@ -63,7 +63,9 @@ internal sealed class NodeDisk : IDisposable
         catch (HarnessException error)
         {
             throw new HarnessException(
-                $"The power of nodes can't be cut here: {error.Message.TrimEnd('.')}. Leave powercut out of --nemesis, and --cut-power away.", error);
+                $"The power of nodes can't be cut here: {error.Message.TrimEnd('.')}. That needs root, loop devices and mkfs.ext4. "
+                    + "Leave powercut out of --nemesis, and --cut-power away.",
+                error);
         }
         finally
         {

@@ -17,10 +17,17 @@ internal sealed class CorruptNemesis : Nemesis
 
     public override string Name => "corrupt";
 
-    protected override Task<bool> StrikeAsync(NemesisContext context, StrikePlan plan, CancellationToken stop)
-        => MemberReplacement.ForOneAsync(context, plan, (node, limit) => DamageAsync(context, plan, node, limit), stop);
+    protected override async Task<bool> StrikeAsync(NemesisContext context, StrikePlan plan, CancellationToken stop)
+    {
+        bool isDamaged = false;
+        await MemberReplacement.ForOneAsync(
+            context, plan, async (node, limit) => isDamaged = await DamageAsync(context, plan, node, limit).ConfigureAwait(false), stop)
+            .ConfigureAwait(false);
+        return isDamaged;
+    }
 
-    private static async Task DamageAsync(NemesisContext context, StrikePlan plan, NodeProcess node, CancellationToken limit)
+    /// <returns>False if the directory held no file that could be damaged.</returns>
+    private static async Task<bool> DamageAsync(NemesisContext context, StrikePlan plan, NodeProcess node, CancellationToken limit)
     {
         await node.KillAsync().ConfigureAwait(false);
         var damage = FolderDamage.Inflict(node.Data, plan.Order);
@@ -50,6 +57,7 @@ internal sealed class CorruptNemesis : Nemesis
         }
 
         context.Recorder.Nemesis("stop-corrupt", nodes);
+        return damage.File.Length > 0;
     }
 
     private static async Task CheckAsync(NemesisContext context, NodeProcess node, FolderDamage damage, bool serves)
@@ -59,7 +67,7 @@ internal sealed class CorruptNemesis : Nemesis
             case DamageVerdict.Refused when serves:
                 throw new MisbehaviourException($"Node {node.Id} serves although its folder is damaged: {damage.What}.");
             case DamageVerdict.Refused:
-                await ExpectedEnd.AwaitAsync(node, context.Abort, Path.Combine(node.Options.Data, damage.File)).ConfigureAwait(false);
+                await ExpectedEnd.AwaitAsync(node, context.Abort, Path.Combine(node.Launch.Data, damage.File)).ConfigureAwait(false);
                 return;
             case DamageVerdict.Harmless when !serves:
                 throw new MisbehaviourException(
@@ -74,7 +82,7 @@ internal sealed class CorruptNemesis : Nemesis
         long began = Stopwatch.GetTimestamp();
         while (node.IsAlive)
         {
-            if (await cluster.Api.ReportAsync(node.Id, cluster.ApiOf(node.Id), ReportLimit, context.Abort).ConfigureAwait(false) is not null)
+            if (await cluster.Api.ReportAsync(cluster.ApiOf(node.Id), ReportLimit, context.Abort).ConfigureAwait(false) is not null)
             {
                 return true;
             }

@@ -32,7 +32,8 @@ internal static class ExpectedEnd
         }
     }
 
-    /// <summary>Whether the node wrote a line with all of this in it since it was started.</summary>
+    /// <summary>Whether the node wrote a line with all of this in it since it was started. A user's program need not.</summary>
     private static bool HasSaid(NodeProcess node, params string[] reason)
-        => node.LastLines.Any(line => Array.TrueForAll(reason, part => line.Contains(part, StringComparison.Ordinal)));
+        => node.Launch.IsUserProgram
+            || node.LastLines.Any(line => Array.TrueForAll(reason, part => line.Contains(part, StringComparison.Ordinal)));
 }

@@ -49,7 +49,8 @@ internal sealed class FullDiskNemesis : Nemesis
         bool refused = node.Faults!.MakeRoom() < All;
         if (refused && !await GoesOnAsync(context, node).ConfigureAwait(false))
         {
-            await ExpectedEnd.AwaitAsync(node, context.Abort, $"Write to {node.Options.Data}", "No space left on device").ConfigureAwait(false);
+            await ExpectedEnd.AwaitAsync(node, context.Abort, $"Write to {node.Launch.Data}", "No space left on device")
+                .ConfigureAwait(false);
             await node.StartAsync().ConfigureAwait(false);
         }
 
@@ -75,7 +76,7 @@ internal sealed class FullDiskNemesis : Nemesis
                 throw new HarnessException($"Node {node.Id} neither stopped within {Limit.TotalSeconds} s of a full disk nor did it go on.");
             }
 
-            NodeReport? report = await cluster.Api.ReportAsync(node.Id, cluster.ApiOf(node.Id), ReportLimit, context.Abort).ConfigureAwait(false);
+            NodeReport? report = await cluster.Api.ReportAsync(cluster.ApiOf(node.Id), ReportLimit, context.Abort).ConfigureAwait(false);
             progress += report?.Applied > applied ? 1 : 0;
             applied = report?.Applied ?? applied;
             await Task.Delay(PollMs, context.Abort).ConfigureAwait(false);

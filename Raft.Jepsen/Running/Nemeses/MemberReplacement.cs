@@ -1,14 +1,12 @@
-using System.Text;
 using Raft.Jepsen.Running.Clients;
 using Raft.Jepsen.Running.Processes;
-using Raft.Jepsen.Serving;
 
 namespace Raft.Jepsen.Running.Nemeses;
 
 /// <summary>Puts a new member with a new id and an empty folder in the place of a node.</summary>
 internal static class MemberReplacement
 {
-    private const int PollMs = 50;
+    private const int PollMs = 200;
 
     // One disk lost after the other: a majority of lost disks loses data, and that is no defect.
     private static readonly SemaphoreSlim OneAtATime = new(1);
@@ -57,7 +55,8 @@ internal static class MemberReplacement
             await ChangeAsync(cluster, $$"""{"remove":[{{old.Id}}]}""", voters => !voters.Contains(old.Id), limit).ConfigureAwait(false);
         }
 
-        string change = inOneStep ? $$"""{"add":[{{joining.Id}}],"remove":[{{old.Id}}]}""" : $$"""{"add":[{{joining.Id}}]}""";
+        string added = $$"""[{"id":{{joining.Id}},"address":"{{cluster.MemberAddressOf(joining.Id)}}"}]""";
+        string change = inOneStep ? $$"""{"add":{{added}},"remove":[{{old.Id}}]}""" : $$"""{"add":{{added}}}""";
         await ChangeAsync(
             cluster, change, voters => voters.Contains(joining.Id) && !voters.Contains(old.Id), limit).ConfigureAwait(false);
         await cluster.RemoveAsync(old).ConfigureAwait(false);
@@ -67,11 +66,14 @@ internal static class MemberReplacement
     /// <summary>Asks whoever leads, until the voters are as they shall be: an answer may get lost, and the change with it or not.</summary>
     private static async Task ChangeAsync(Cluster cluster, string change, Func<IReadOnlyList<ulong>, bool> isDone, CancellationToken limit)
     {
+        string? problem = "there is no leader";
         while (true)
         {
             if (limit.IsCancellationRequested)
             {
-                throw new HarnessException($"The change of members {change} was not carried out within {EndLimit.TotalSeconds} s of the end of faults.");
+                throw new HarnessException(
+                    $"The change of members {change} was not carried out within {EndLimit.TotalSeconds} s "
+                    + $"of the end of faults: {problem}.");
             }
 
             NodeReport? leader = await cluster.LeaderAsync(CancellationToken.None).ConfigureAwait(false);
@@ -82,8 +84,8 @@ internal static class MemberReplacement
 
             if (leader is not null)
             {
-                await cluster.Api.PostAsync(
-                    cluster.ApiOf(leader.Node), StoreEndpoints.Members, Encoding.UTF8.GetBytes(change), CallLimit, limit).ConfigureAwait(false);
+                problem = await cluster.Api.ChangeAsync(
+                    HttpMethod.Patch, cluster.ApiOf(leader.Node), NodeApi.Members, change, CallLimit, limit).ConfigureAwait(false);
             }
 
             await Task.Delay(PollMs, CancellationToken.None).ConfigureAwait(false);

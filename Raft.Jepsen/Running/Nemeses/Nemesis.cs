@@ -8,8 +8,6 @@ internal abstract class Nemesis
     /// <summary>Milliseconds within which all strike that have waited for the cluster: less than it takes to see that one of them stopped it.</summary>
     private const ulong VolleyMs = 400;
 
-    private static readonly TimeSpan TimeAtWork = TimeSpan.FromSeconds(3.5);
-
     // A cluster may need longer, or may never come back, and the run shall have its faults all the same.
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
 
@@ -19,6 +17,9 @@ internal abstract class Nemesis
     /// <summary>How often it struck.</summary>
     public int Strikes { get; private set; }
 
+    /// <summary>It has struck once, or has found nobody to harm.</summary>
+    public bool HasTried { get; private set; }
+
     /// <summary>How many of the strikes met a cluster that answered requests.</summary>
     public int StrikesAtWork { get; private set; }
 
@@ -27,6 +28,9 @@ internal abstract class Nemesis
 
     /// <summary>Milliseconds that a strike lasts, at least and at most.</summary>
     protected virtual (long Low, long High) Hold => (300, 2_500);
+
+    /// <summary>For how long the cluster must have answered requests before a strike.</summary>
+    protected virtual TimeSpan TimeAtWork => TimeSpan.FromSeconds(3.5);
 
     /// <summary>Strikes until told to stop; every strike is undone by then.</summary>
     public async Task RunAsync(NemesisContext context, RandomStream random, CancellationToken stop)
@@ -47,11 +51,13 @@ internal abstract class Nemesis
                 Strikes++;
                 StrikesAtWork += isAtWork ? 1 : 0;
             }
+
+            HasTried = true;
         }
     }
 
     /// <summary>Lets the cluster work for a while. Nemeses that wait for it at the same time strike beside each other, in an order that was drawn.</summary>
-    private static Task<bool> AwaitWorkAsync(NemesisContext context, StrikePlan plan, CancellationToken stop)
+    private Task<bool> AwaitWorkAsync(NemesisContext context, StrikePlan plan, CancellationToken stop)
         => context.Service.AwaitAsync(TimeAtWork + TimeSpan.FromMilliseconds(plan.Order % VolleyMs), LongestWait, stop);
 
     /// <summary>Does some harm, lets it last, and undoes it, also when told to stop.</summary>

@@ -69,7 +69,7 @@ internal sealed class SyncNemesis : Nemesis
         bool failed = node.Faults!.HealSyncs() < count;
         if (failed)
         {
-            await ExpectedEnd.AwaitAsync(node, context.Abort, $"Sync of {node.Options.Data}", "Input/output error").ConfigureAwait(false);
+            await ExpectedEnd.AwaitAsync(node, context.Abort, $"Sync of {node.Launch.Data}", "Input/output error").ConfigureAwait(false);
             await node.StartAsync().ConfigureAwait(false);
         }
 

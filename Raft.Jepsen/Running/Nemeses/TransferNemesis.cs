@@ -1,6 +1,4 @@
-using System.Text;
-using Raft.Jepsen.Serving;
-using Raft.Jepsen.Workloads;
+using Raft.Jepsen.Running.Clients;
 
 namespace Raft.Jepsen.Running.Nemeses;
 
@@ -23,13 +21,10 @@ internal sealed class TransferNemesis : Nemesis
         }
 
         context.Recorder.Nemesis("start-transfer", [leader, target]);
-        Answer answer = await cluster.Api.PostAsync(
-            cluster.ApiOf(leader),
-            StoreEndpoints.Leader,
-            Encoding.UTF8.GetBytes($$"""{"to":{{target}}}"""),
-            Limit,
-            CancellationToken.None).ConfigureAwait(false);
-        context.Recorder.Nemesis("stop-transfer", [leader, target], answer.Error ?? "done");
-        return true;
+        string? problem = await cluster.Api.ChangeAsync(
+            HttpMethod.Put, cluster.ApiOf(leader), NodeApi.Leader, $$"""{"id":{{target}}}""", Limit, CancellationToken.None)
+            .ConfigureAwait(false);
+        context.Recorder.Nemesis("stop-transfer", [leader, target], problem ?? "done");
+        return problem is null;
     }
 }

@@ -25,9 +25,14 @@ internal interface INodeNetwork : IAsyncDisposable
     /// <summary>Where a node serves clients.</summary>
     IPEndPoint Api(ulong node);
 
+    /// <summary>The one address at which all others reach a node that was added with its sockets.</summary>
+    string SharedAddressOf(ulong node);
+
     /// <summary>Makes a place for a node, and the ways between it and those that were added before.</summary>
+    /// <param name="node">The node.</param>
+    /// <param name="hasSocket">Whether the node has a socket open; <c>null</c> if the nodes use <see cref="Peers"/>.</param>
     /// <exception cref="HarnessException">It can't be made.</exception>
-    void Add(ulong node);
+    void Add(ulong node, Func<string, bool>? hasSocket = null);
 
     /// <summary>Takes the calling thread to the place of a node: what it starts runs there. The thread does not come back.</summary>
     void Enter(ulong node);

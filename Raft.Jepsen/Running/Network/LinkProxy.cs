@@ -65,7 +65,8 @@ internal sealed class LinkProxy : IAsyncDisposable
         }
     }
 
-    private void Follow(Socket incoming)
+    /// <summary>Passes an accepted connection on.</summary>
+    public void Follow(Socket incoming)
     {
         Task connection = PassOnAsync(incoming);
         lock (_lock)

@@ -10,6 +10,7 @@ namespace Raft.Jepsen.Running.Network;
 /// <summary>
 /// The network of a run on loopback. Node <c>t</c> listens on 127.x.t.t and node <c>f</c> reaches it on 127.x.f.t, where a proxy of this process passes
 /// the bytes on. A proxy sees connections and no packets, so none can get lost, arrive twice or be reordered here. Clients reach all nodes directly.
+/// A user's program knows only 127.x.0.t, which leads to the same proxies (<see cref="SharedAddress"/>).
 /// </summary>
 internal sealed class LoopbackNetwork : INodeNetwork
 {
@@ -22,7 +23,9 @@ internal sealed class LoopbackNetwork : INodeNetwork
     private const int FirstPort = 15_000, LastPort = 32_000;
 
     private readonly ConcurrentDictionary<(ulong From, ulong To), ProxyDirection> _directions = new();
-    private readonly List<LinkProxy> _proxies = [];
+    private readonly ConcurrentDictionary<(ulong From, ulong To), LinkProxy> _proxies = new();
+    private readonly ConcurrentDictionary<ulong, Func<string, bool>> _hasSocket = new();
+    private readonly List<SharedAddress> _shared = [];
     private readonly List<ulong> _nodes = [];
     private readonly RandomStreams _streams;
     private readonly int _subnet;
@@ -64,7 +67,9 @@ internal sealed class LoopbackNetwork : INodeNetwork
 
     public IPEndPoint Api(ulong node) => new(Address(node, node), _port + 1);
 
-    public void Add(ulong node)
+    public string SharedAddressOf(ulong node) => $"https://{Address(0, node)}:{_port}";
+
+    public void Add(ulong node, Func<string, bool>? hasSocket = null)
     {
         if (node > MaxNode)
         {
@@ -77,6 +82,12 @@ internal sealed class LoopbackNetwork : INodeNetwork
             {
                 Connect(node, other);
                 Connect(other, node);
+            }
+
+            if (hasSocket is not null)
+            {
+                _hasSocket[node] = hasSocket;
+                _shared.Add(new SharedAddress(new IPEndPoint(Address(0, node), _port), socket => FindLink(socket, node)));
             }
         }
         catch (SocketException error)
@@ -111,7 +122,12 @@ internal sealed class LoopbackNetwork : INodeNetwork
 
     public async ValueTask DisposeAsync()
     {
-        foreach (LinkProxy proxy in _proxies)
+        foreach (SharedAddress address in _shared)
+        {
+            await address.DisposeAsync().ConfigureAwait(false);
+        }
+
+        foreach (LinkProxy proxy in _proxies.Values)
         {
             await proxy.DisposeAsync().ConfigureAwait(false);
         }
@@ -126,8 +142,11 @@ internal sealed class LoopbackNetwork : INodeNetwork
         (from, to), _ => new ProxyDirection(_streams.Open(RandomPurpose.Link, (int)from, (long)to)));
 
     private void Connect(ulong from, ulong to)
-        => _proxies.Add(new LinkProxy(
-            new IPEndPoint(Address(from, to), _port), new IPEndPoint(Address(to, to), _port), Direction(from, to), Direction(to, from)));
+        => _proxies[(from, to)] = new LinkProxy(
+            new IPEndPoint(Address(from, to), _port), new IPEndPoint(Address(to, to), _port), Direction(from, to), Direction(to, from));
+
+    private LinkProxy? FindLink(string socket, ulong to)
+        => _hasSocket.Where(from => from.Key != to && from.Value(socket)).Select(from => _proxies[(from.Key, to)]).FirstOrDefault();
 
     private IPAddress Address(ulong from, ulong to) => new([127, (byte)_subnet, (byte)from, (byte)to]);
 

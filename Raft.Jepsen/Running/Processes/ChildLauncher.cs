@@ -4,15 +4,15 @@ using System.Diagnostics;
 
 namespace Raft.Jepsen.Running.Processes;
 
-/// <summary>
-/// Starts child processes. Linux kills a child that asked for it when the thread that started it ends, so a single thread starts them all and lives as
-/// long as the run.
-/// </summary>
+/// <summary>Starts the processes of one node, on a thread that has entered the node's namespaces.</summary>
 internal sealed class ChildLauncher : IDisposable
 {
     private readonly BlockingCollection<Action> _starts = [];
     private readonly Action _enter;
     private readonly Thread _parent;
+
+    // A thread that enters a mount namespace loses its working directory.
+    private readonly string _directory = Environment.CurrentDirectory;
 
     /// <summary>Begins to wait for what is to be started.</summary>
     /// <param name="enter">Takes the thread that starts children to where they shall run; does nothing when it is there.</param>
@@ -49,7 +49,7 @@ internal sealed class ChildLauncher : IDisposable
         return started.Task;
     }
 
-    /// <summary>Ends the launching thread, and with it every child that still runs.</summary>
+    /// <summary>Ends the launching thread.</summary>
     public void Dispose()
     {
         _starts.CompleteAdding();
@@ -57,13 +57,14 @@ internal sealed class ChildLauncher : IDisposable
         _starts.Dispose();
     }
 
-    private static Process Start(IReadOnlyList<string> command, IReadOnlyDictionary<string, string>? environment)
+    private Process Start(IReadOnlyList<string> command, IReadOnlyDictionary<string, string>? environment)
     {
         var start = new ProcessStartInfo(command[0], command.Skip(1))
         {
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+            WorkingDirectory = _directory,
         };
 
         // The settings of this program suit the simulator: a node needs no large nursery, and lives too short to be recompiled.

@@ -1,23 +1,17 @@
-using System.Diagnostics;
-using Raft.Jepsen.Commands;
-using Raft.Jepsen.Processes;
 using Raft.Jepsen.Running.Disks;
 using Raft.Jepsen.Running.Faults;
-using Raft.Jepsen.Serving;
+using Raft.Jepsen.Running.Network;
 
 namespace Raft.Jepsen.Running.Processes;
 
-/// <summary>
-/// One node: a <c>raft-jepsen serve</c> process that can be killed, suspended and started again on its data. Safe to use from any
-/// thread.
-/// </summary>
+/// <summary>One node: a program that can be killed, suspended and started again on its data. Safe to use from any thread.</summary>
 /// <param name="launcher">Starts the process. Owned.</param>
-/// <param name="options">What the node is told.</param>
+/// <param name="launch">How it is started.</param>
 /// <param name="log">File that gets what the process writes, one run behind the other.</param>
 /// <param name="faults">Lets its disk and clocks go wrong; <c>null</c> when nothing is loaded into the process.</param>
 /// <param name="disk">The disk that its data is on; <c>null</c> when it has none of its own. Owned.</param>
-internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, string log, FaultSettings? faults = null, NodeDisk? disk = null)
-    : IAsyncDisposable
+internal sealed class NodeProcess(
+    ChildLauncher launcher, NodeLaunch launch, string log, FaultSettings? faults = null, NodeDisk? disk = null) : IAsyncDisposable
 {
     private const int KeptLines = 20;
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(10);
@@ -26,17 +20,16 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
     private readonly Lock _logGate = new();
     private readonly StreamWriter _log = new(log, append: true) { AutoFlush = true };
     private readonly Queue<string> _lastLines = new();
-    private Process? _process;
-    private volatile bool _isWatching;
+    private volatile ProcessGroup? _process;
     private volatile bool _mayEnd;
     private bool _suspended;
     private bool _expectEnd = true;
 
-    /// <summary>What the node is told.</summary>
-    public ServeOptions Options => options;
+    /// <summary>How it is started.</summary>
+    public NodeLaunch Launch => launch;
 
     /// <summary>The node.</summary>
-    public ulong Id => options.Id.Value;
+    public ulong Id => launch.Id;
 
     /// <summary>Lets its disk and clocks go wrong; <c>null</c> when nothing is loaded into the process.</summary>
     public FaultSettings? Faults => faults;
@@ -45,7 +38,7 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
     public NodeDisk? Disk => disk;
 
     /// <summary>Its data folder, as this process sees it.</summary>
-    public string Data => disk?.DataFromOutside ?? options.Data;
+    public string Data => disk?.DataFromOutside ?? launch.Data;
 
     /// <summary>Somebody harms the node in a way that may end it, and will look after it.</summary>
     public bool MayEnd
@@ -58,18 +51,18 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
     public int Starts { get; private set; }
 
     /// <summary>Nobody has stopped it, and it does not run: it gave up by itself.</summary>
-    public bool HasDied => !_expectEnd && !MayEnd && _process is { HasExited: true };
+    public bool HasDied => !_expectEnd && !MayEnd && ExitCode is not null;
 
     /// <summary>The process runs, or is suspended.</summary>
-    public bool IsAlive => _process is { HasExited: false };
+    public bool IsAlive => _process is { ExitCode: null };
 
     /// <summary>How the last start ended: 128 and the signal, when one ended it. <c>null</c> while it runs.</summary>
-    public int? ExitCode => _process is { HasExited: true } process ? process.ExitCode : null;
+    public int? ExitCode => _process?.ExitCode;
 
     /// <summary>The process id of the last start; 0 before the first.</summary>
     public int Pid => _process?.Id ?? 0;
 
-    /// <summary>The last lines that the process wrote since its start.</summary>
+    /// <summary>The last lines that the process wrote since its start, without stack frames.</summary>
     public IReadOnlyList<string> LastLines
     {
         get
@@ -81,6 +74,19 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
         }
     }
 
+    /// <summary>Its last output, for an error message.</summary>
+    public string DescribeOutput()
+        => LastLines is { Count: > 0 } lines
+            ? $"Its last output, from {log}:{string.Concat(lines.Select(line => $"\n    {line}"))}"
+            : "It has printed nothing.";
+
+    /// <summary>Whether a process is the program or one of its children.</summary>
+    public bool HasProcess(int pid) => _process is { } group && group.Members().Contains(pid);
+
+    /// <summary>Whether one of its processes has a socket open; see <see cref="SocketOwner"/>.</summary>
+    public bool HasSocket(string socket)
+        => _process is { ExitCode: null } group && group.Members().Any(pid => SocketOwner.Has(pid, socket));
+
     /// <summary>Starts the node on whatever data it has; does nothing while it runs.</summary>
     /// <exception cref="HarnessException">It can't be started.</exception>
     public Task StartAsync() => ExclusivelyAsync(async () =>
@@ -90,16 +96,13 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
             return;
         }
 
-        Process? ended = _process;
-        (_process, _isWatching) = (null, false);
-        ended?.Dispose();
+        _process = null;
         ForgetLines();
-        Process process = await launcher.StartAsync([.. NodeProgram.Command, .. ServeCommand.Arguments(options)], faults?.Environment).ConfigureAwait(false);
-        process.OutputDataReceived += Keep;
-        process.ErrorDataReceived += Keep;
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-        (_process, _suspended, _expectEnd) = (process, false, false);
+
+        // The fault shim is for the program only, and not for the shell that starts it.
+        string[] shim = faults is null ? [] : ["env", .. faults.Environment.Select(variable => $"{variable.Key}={variable.Value}")];
+        _process = await ProcessGroup.StartAsync(launcher, [.. shim, .. launch.Command], launch.Environment, Keep).ConfigureAwait(false);
+        (_suspended, _expectEnd) = (false, false);
         Starts++;
     });
 
@@ -119,42 +122,24 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
     public Task StopAsync() => ExclusivelyAsync(async () =>
     {
         _expectEnd = true;
-        if (_process is { HasExited: false } process && !_suspended)
+        if (_process is { } process && !_suspended && !await process.StopAsync(EndLimit).ConfigureAwait(false))
         {
-            Signals.RequestEnd(process.Id);
-            using var limit = new CancellationTokenSource(EndLimit);
-            try
-            {
-                await process.WaitForExitAsync(limit.Token).ConfigureAwait(false);
-            }
-            catch (OperationCanceledException)
-            {
-                Keep($"harness: the node did not stop within {EndLimit.TotalSeconds} s and is killed");
-            }
+            Keep($"harness: the node did not stop within {EndLimit.TotalSeconds} s and is killed");
         }
 
         await KillNowAsync().ConfigureAwait(false);
     });
 
-    /// <summary>
-    /// Suspends the process (SIGSTOP), and returns when it stands still. False when it does not run, or has not come so far yet that it would die with
-    /// this one.
-    /// </summary>
+    /// <summary>Suspends the process (SIGSTOP), and returns when it stands still. False when it does not run.</summary>
     public async Task<bool> SuspendAsync()
     {
         bool suspended = false;
         await ExclusivelyAsync(async () =>
         {
-            if (_process is not { HasExited: false } process || !_isWatching)
+            if (_process is { ExitCode: null } process)
             {
-                return;
-            }
-
-            Signals.Suspend(process.Id);
-            suspended = _suspended = true;
-            while (!process.HasExited && !IsStopped(process.Id))
-            {
-                await Task.Delay(1).ConfigureAwait(false);
+                await process.SuspendAsync().ConfigureAwait(false);
+                suspended = _suspended = true;
             }
         }).ConfigureAwait(false);
         return suspended;
@@ -163,9 +148,9 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
     /// <summary>Lets the process go on (SIGCONT) if it is suspended.</summary>
     public Task ResumeAsync() => ExclusivelyAsync(() =>
     {
-        if (_suspended && _process is { HasExited: false } process)
+        if (_suspended)
         {
-            Signals.Resume(process.Id);
+            _process?.Resume();
         }
 
         _suspended = false;
@@ -178,8 +163,7 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
         await ExclusivelyAsync(async () =>
         {
             await KillNowAsync().ConfigureAwait(false);
-            (Process? ended, _process) = (_process, null);
-            ended?.Dispose();
+            _process = null;
         }).ConfigureAwait(false);
         launcher.Dispose();
         disk?.Dispose();
@@ -194,8 +178,7 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
         _expectEnd = true;
         if (_process is { } process)
         {
-            process.Kill();
-            await process.WaitForExitAsync().ConfigureAwait(false);
+            await process.DisposeAsync().ConfigureAwait(false);
         }
 
         _suspended = false;
@@ -214,21 +197,6 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
         }
     }
 
-    /// <summary>Whether the kernel has stopped the process: the signal itself only asks for it.</summary>
-    private static bool IsStopped(int pid)
-    {
-        string stat = File.ReadAllText($"/proc/{pid}/stat");
-        return stat[(stat.LastIndexOf(')') + 2)..].StartsWith('T');
-    }
-
-    private void Keep(object sender, DataReceivedEventArgs line)
-    {
-        if (line.Data is { } text)
-        {
-            Keep(text);
-        }
-    }
-
     private void ForgetLines()
     {
         lock (_logGate)
@@ -239,7 +207,6 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
 
     private void Keep(string line)
     {
-        _isWatching |= line == ParentWatch.Announcement;
         lock (_logGate)
         {
             if (_log.BaseStream is null)
@@ -248,7 +215,11 @@ internal sealed class NodeProcess(ChildLauncher launcher, ServeOptions options, 
             }
 
             _log.WriteLine(line);
-            _lastLines.Enqueue(line);
+            if (!line.TrimStart().StartsWith("at ", StringComparison.Ordinal))
+            {
+                _lastLines.Enqueue(line);
+            }
+
             if (_lastLines.Count > KeptLines)
             {
                 _lastLines.Dequeue();

@@ -54,7 +54,9 @@ internal sealed class NamespaceNetwork(RandomStreams streams) : INodeNetwork
 
     public IPEndPoint Api(ulong node) => new(Address(node), ApiPort);
 
-    public void Add(ulong node)
+    public string SharedAddressOf(ulong node) => $"https://{Address(node)}:{PeerPort}";
+
+    public void Add(ulong node, Func<string, bool>? hasSocket = null)
     {
         if (node > MaxNode)
         {
