@@ -1,5 +1,7 @@
 using System.IO.Compression;
+using System.Text.Json;
 using System.Xml.Linq;
+using NexaLoak.Tests.Jepsen;
 using NexaLoak.Tests.Samples;
 using NUnit.Framework;
 
@@ -16,6 +18,7 @@ public sealed class PackageTests
 
     private DirectoryInfo _folder = null!;
     private string _feed = null!;
+    private Lazy<Task<string>> _tool = null!;
 
     [OneTimeSetUp]
     public async Task Pack()
@@ -27,6 +30,8 @@ public sealed class PackageTests
             string project = Path.Combine(Repository.Root, assembly == Testing ? "Raft.Jepsen/Testing" : assembly);
             await DotnetCommand.RunAsync(project, "pack", "--no-build", "-c", Repository.Configuration, "-o", _feed);
         }
+
+        _tool = new(InstallToolAsync);
     }
 
     [OneTimeTearDown]
@@ -139,6 +144,60 @@ public sealed class PackageTests
         Assert.That((await ProgramRun.CheckAsync(Path.Combine(project, "native", "Program"))).Trim(), Is.EqualTo("0 wrong"));
     }
 
+    [Test]
+    [Nightly]
+    [Platform("Linux")]
+    public async Task A_native_program_serves_its_status_and_the_admin_routes()
+    {
+        Prerequisites.Program("gcc");
+        await BuildAsync("native-admin", Path.Combine(Repository.Root, "NexaLoak.Tests", "Raft", "Packaging", "NativeAdmin"));
+        string project = Path.Combine(_folder.FullName, "native-admin");
+        await File.WriteAllTextAsync(Path.Combine(project, "nuget.config"), Feeds(withConfiguredSources: true));
+        await DotnetCommand.RunAsync(project, "publish", "--use-current-runtime", "-p:PublishAot=true", "-o", "native");
+
+        string output = await ProgramRun.CheckAsync(
+            Path.Combine(project, "native", "Program"),
+            $"{LoopbackPort.Reserve()}", $"{LoopbackPort.Reserve()}", Path.Combine(project, "data"));
+
+        Assert.That(output, Does.StartWith("""{"id":1,"role":"leader","""));
+        Assert.That(output, Does.Contain("\"role\": \"leader\"").And.Contain("\"isLeader\": true"));
+    }
+
+    /// <summary>On loopback, as without root. A follower's missing replies show that the links can be cut there.</summary>
+    [Test]
+    [NonParallelizable]
+    public async Task The_tool_finds_the_guides_bug_and_shows_its_timeline()
+    {
+        (JsonElement result, string output) = await RunGuideAsync(
+            FaultTestingGuide.Bug.ReadWithoutBarrier, exitCode: 1, "--network", "loopback", "--nemesis", "reply", "--time", "15s");
+        Assert.That(result.GetProperty("problems")[0].GetString(), Does.StartWith("stale-read on list-"));
+        string timeline = await File.ReadAllTextAsync(Path.Combine(output, "timeline.txt"));
+        Assert.That(timeline, Does.StartWith("Timeline of stale-read").And.Contain(" asks node "));
+        Assert.That(result.GetProperty("operations").GetProperty("unknown").GetInt32(), Is.Positive, result.ToString());
+    }
+
+    [Test]
+    [Nightly]
+    [NonParallelizable]
+    public async Task The_guides_service_passes_under_kills_partitions_pauses_power_cuts_and_member_changes()
+    {
+        PowerCuttableDisks.Require();
+        Assert.That(new FaultTestingGuide().AddedLines, Is.AtMost(20));
+        (JsonElement result, _) = await RunGuideAsync(
+            FaultTestingGuide.Bug.None, exitCode: 0, "--nemesis", "kill,partition,pause,powercut,member", "--time", "2m");
+        Assert.That(result.GetProperty("strikes").EnumerateObject().Count(fault => fault.Value.GetInt32() > 0), Is.EqualTo(5));
+    }
+
+    [TestCase(nameof(FaultTestingGuide.Bug.AnswerBeforeCommit), "lost-append|stale-read|reordered")]
+    [TestCase(nameof(FaultTestingGuide.Bug.RetryWithoutSession), "duplicate")]
+    [Nightly]
+    [NonParallelizable]
+    public async Task The_default_run_finds_a_faulty_service(string bug, string anomaly)
+    {
+        (JsonElement result, _) = await RunGuideAsync(Enum.Parse<FaultTestingGuide.Bug>(bug), exitCode: 1);
+        Assert.That(result.GetProperty("problems")[0].GetString(), Does.Match($"^({anomaly}) on list-"));
+    }
+
     /// <summary>Nor does it need packages: the repository may lie in another one.</summary>
     [Test]
     [Nightly]
@@ -181,6 +240,24 @@ public sealed class PackageTests
         .Select(each => (Id: each.Attribute("Include")!.Value, Version: each.Attribute("Version")!.Value))
         .Where(each => each.Id.StartsWith("OpenTelemetry.", StringComparison.Ordinal))
         .Select(each => $"""<PackageReference Include="{each.Id}" Version="{each.Version}" />"""));
+
+    private async Task<string> InstallToolAsync()
+    {
+        string project = Path.Combine(Repository.Root, "Raft.Jepsen");
+        await DotnetCommand.RunAsync(project, "pack", "--no-build", "-c", Repository.Configuration, "-o", _feed);
+        await DotnetCommand.RunAsync(
+            _folder.FullName, "tool", "install", "NexaLoak.Raft.Jepsen", "--tool-path", "tools", "--source", _feed);
+        return Path.Combine(_folder.FullName, "tools", "raft-jepsen");
+    }
+
+    /// <returns>The result of the run, and its directory.</returns>
+    private async Task<(JsonElement Result, string Output)> RunGuideAsync(FaultTestingGuide.Bug bug, int exitCode, params string[] options)
+    {
+        string sources = _folder.CreateSubdirectory($"guide-sources-{bug}").FullName, output = Path.Combine(sources, "run");
+        new FaultTestingGuide().WriteSources(sources, bug);
+        string program = await BuildAsync($"guide-{bug}", sources);
+        return (await FaultTestingGuide.RunAsync(await _tool.Value, output, exitCode, [.. options, "--", "dotnet", program]), output);
+    }
 
     private static Task<string> GitAsync(string folder, params string[] arguments) => ProgramRun.CheckAsync(["git", "-C", folder, .. arguments]);
 
