@@ -81,6 +81,15 @@ internal sealed class ImpactCalculatorTests
         return string.Join(' ', ImpactCalculator.LostReserves(before, Edited(before, old, next)));
     }
 
+    [Test]
+    public void A_change_is_not_blamed_for_a_reserve_that_a_pending_one_has_moved()
+    {
+        AccessSetup before = Setup with { Template = PathFleet.Preset, NeededReserves = ["hysteria2"] };
+        AccessSetup moved = Edited(before, "2087", "2083");
+
+        Assert.That(ImpactCalculator.LostReserves(before, Edited(moved, "\"www.", "\"web."), pending: moved), Is.Empty);
+    }
+
     [TestCase("pass w&rd", "another", "obfuscation")]
     [TestCase(HysteriaInbound.Salamander, "", "obfuscation")]
     [TestCase("443", "8443", "port")]

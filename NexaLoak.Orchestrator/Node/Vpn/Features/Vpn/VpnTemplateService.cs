@@ -111,7 +111,7 @@ internal sealed class VpnTemplateService(
                 throw new OperatorException(Message.Join(". ", shown.Problem, shown.Remedy));
             }
 
-            result = result with { Impact = impact.Require(impact.Stable(fleet), next, request.Force) };
+            result = result with { Impact = impact.Require(impact.Stable(fleet), next, request.Force, impact.Latest(fleet)) };
         }
 
         // The command is not simulated, so that an exit node, which accepts no commands, can test a template with its engine.

@@ -34,7 +34,10 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             : null;
 
     /// <summary>The <see cref="AccessSetup.NeededReserves"/> whose links stop working. Their users could not even update.</summary>
-    public static string[] LostReserves(AccessSetup before, AccessSetup after) =>
+    /// <param name="before">The stable revision.</param>
+    /// <param name="after">The revision after a change.</param>
+    /// <param name="pending">The one that the change builds on, whose losses the operator has accepted; <c>null</c> for none.</param>
+    public static string[] LostReserves(AccessSetup before, AccessSetup after, AccessSetup? pending = null) =>
         before.NeededReserves.Count > 0 && AccessOffer.Of(before) is { } held && AccessOffer.Of(after) is { } offered
             ?
             [
@@ -43,7 +46,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
                     .Where(link => link.Server is not null && before.NeededReserves.Contains(link.Inbound))
                     .Where(link => offered.Paths.All(links => links[0].WhyRejected(link.Server!, after.Names) is not null))
                     .Select(link => link.Inbound)
-                    .Distinct(),
+                    .Except(pending is null ? [] : LostReserves(before, pending)),
             ]
             : [];
 

@@ -43,14 +43,14 @@ internal sealed class ImpactCheck(
     /// <exception cref="OperatorException">
     /// It is not forced, and locks out all users (unless in a dry run), the dashboard, or the users who depend on a reserve.
     /// </exception>
-    public AccessImpact? Require(AccessSetup before, AccessSetup after, bool? force)
+    public AccessImpact? Require(AccessSetup before, AccessSetup after, bool? force, AccessSetup? pending = null)
     {
         if (force is not true && before.HasAdminUrl && before.Template != after.Template)
         {
             RequireAdminPort(before.Template, after.Template);
         }
 
-        if (force is not true && ImpactCalculator.LostReserves(before, after) is [_, ..] lost)
+        if (force is not true && ImpactCalculator.LostReserves(before, after, pending) is [_, ..] lost)
         {
             throw new OperatorException(
                 Message.Of(
