@@ -184,6 +184,33 @@ internal sealed class PathEditorTests
             Is.EqualTo(Links(Preset).Select(link => link.Replace(":2087", $":{port}", StringComparison.Ordinal)))
         );
 
+    [Test]
+    public void A_preset_that_is_applied_again_keeps_moved_or_added_reserves()
+    {
+        JsonObject moved = AddedReserves.Move(PathEditor.Parse(Preset), 8443, 443);
+        JsonObject added = JsonNode.Parse(PresetTemplates.Tls([]))!.AsObject();
+        AddedReserves.AddTo(added, 8443, 443);
+
+        string reality = PresetTemplates.Reality(moved, RealityOptions.From(moved) with { HasReserves = true }, 443);
+
+        Assert.That(Links(Preset with { Template = reality }), Is.EqualTo(Links(With(moved))));
+        Assert.That(Links(Preset with { Template = PresetTemplates.Tls(added) }), Is.EqualTo(Links(With(added))));
+        Assert.That(Links(Preset with { Template = PresetTemplates.Tls(moved) }), Has.Length.EqualTo(1));
+    }
+
+    [Test]
+    public void A_fragment_also_goes_to_ordinary_TLS_where_sing_box_may_use_REALITY()
+    {
+        AccessSetup allowed = Preset with
+        {
+            Template = PresetTemplates.Reality([], RealityOptions.From([]).WithOlderClients("allow"), 443),
+        };
+
+        OfferedLink[] added = PathEditor.Added(allowed, PathEditor.Add(allowed, new(Fragment: "100-200,10-20")));
+
+        Assert.That(added.Select(link => link.Inbound), Is.EqualTo(["vision", "tls"]));
+    }
+
     [TestCase("'port': 2087", "Port 2087")]
     [TestCase("'port': 80, 'nexaloak': { 'public': { 'port': 2087 } }", "Port 2087")]
     public void Reserves_take_nothing_from_another_inbound(string fields, string expected) =>

@@ -45,7 +45,7 @@ internal static class PathEditor
             );
         }
 
-        OfferedLink[] chosen = [.. ClientCore.All.Select(core => Array.Find(usable, one => core.CanUse(one.Server!)) ?? usable[0])];
+        OfferedLink[] chosen = [.. ClientCore.All.Select(core => Choose(core, usable))];
         RequireNewLink(setup, chosen);
         Array.ForEach(chosen, link => Append(inbounds[link.Inbound], path));
 
@@ -111,6 +111,13 @@ internal static class PathEditor
     // With ordinary TLS, apps check that the certificate has the SNI. A CDN has one for its own address.
     private static bool CanHaveName(ClientServer entry, IReadOnlyList<string> names) =>
         entry is { Security: "reality" } or { Source.ServerName: null } || names.Append(entry.Source.Address).Contains(entry.ServerName);
+
+    // sing-box splits only an ordinary TLS handshake.
+    private static OfferedLink Choose(ClientCore core, OfferedLink[] usable) =>
+        usable
+            .Where(link => core.CanUse(link.Server!))
+            .OrderBy(link => core == ClientCore.SingBox && link.Server is { Fragment: not null, Security: "reality" })
+            .FirstOrDefault(usable[0]);
 
     // Repeating a command is no mistake, so a path is not compared with itself.
     private static void RequireNewLink(AccessSetup setup, OfferedLink[] added)

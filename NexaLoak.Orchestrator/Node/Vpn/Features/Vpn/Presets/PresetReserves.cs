@@ -53,7 +53,7 @@ internal static class PresetReserves
         );
         foreach (JsonNode reserve in reserves)
         {
-            reserve["port"] = PortBeside(vpnPort);
+            reserve["port"] = options.ReservePort is { } kept && kept != vpnPort ? kept : PortBeside(vpnPort);
             inbounds.Add(reserve);
         }
 

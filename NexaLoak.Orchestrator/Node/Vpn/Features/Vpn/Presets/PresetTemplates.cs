@@ -69,7 +69,22 @@ internal static class PresetTemplates
     /// <summary>VLESS over TLS, for V2Ray and Xray.</summary>
     /// <param name="current">The fleet's template, whose top-level NexaLoak settings are kept.</param>
     /// <param name="vpnPort">The value of <c>vpn.port</c>.</param>
-    public static string Tls(JsonObject current, int vpnPort = HttpsPort) => Compose(JsonNode.Parse(TlsInbounds)!, current, vpnPort);
+    public static string Tls(JsonObject current, int vpnPort = HttpsPort)
+    {
+        JsonArray inbounds = JsonNode.Parse(TlsInbounds)!.AsArray();
+        JsonObject[] known = [.. current.Items("inbounds").OfType<JsonObject>()];
+
+        // Reserves that were added to this preset stay when it is applied again.
+        if (
+            AddedReserves.AreIn(current)
+            && known.Where(one => !FleetOptions.IsReserve(one)).Select(KindOf).SequenceEqual(inbounds.OfType<JsonObject>().Select(KindOf))
+        )
+        {
+            Array.ForEach(Array.FindAll(known, FleetOptions.IsReserve), reserve => inbounds.Add(reserve.DeepClone()));
+        }
+
+        return Compose(inbounds, current, vpnPort);
+    }
 
     /// <summary>VLESS with Vision and with XHTTP behind REALITY, and ordinary TLS if the target is the fleet's own, on one port.</summary>
     /// <param name="current">The fleet's template, whose top-level NexaLoak settings are kept.</param>
@@ -138,10 +153,10 @@ internal static class PresetTemplates
         {
             inbound.Part(OwnOptions)[ClientPath.Key] = paths.DeepClone();
         }
-
-        static (string?, string, string) KindOf(JsonObject one) =>
-            (one.Text("tag"), TransportReader.NetworkOf(one), SecurityReader.SecurityOf(one));
     }
+
+    private static (string?, string, string) KindOf(JsonObject inbound) =>
+        (inbound.Text("tag"), TransportReader.NetworkOf(inbound), SecurityReader.SecurityOf(inbound));
 
     // If the URLs have the port of an inbound that the preset removes, the site takes it over. A reverse proxy's port is not free.
     private static void KeepUrls(JsonObject next, JsonObject current, int vpnPort)

@@ -34,6 +34,9 @@ internal sealed partial record RealityOptions(
     /// <summary>Whether the preset has the <see cref="PresetReserves"/>, which earlier versions refuse.</summary>
     public bool HasReserves { get; init; }
 
+    /// <summary>The port of the template's reserves; <c>null</c> if it has none.</summary>
+    public int? ReservePort { get; init; }
+
     /// <summary>The values of a template, with defaults and new random ones for those that it lacks.</summary>
     public static RealityOptions From(JsonObject template)
     {
@@ -51,7 +54,16 @@ internal sealed partial record RealityOptions(
             reality.List("shortIds") ?? [RandomHex()],
             path ?? $"/{RandomHex()}",
             reality.Text("minClientVer")
-        );
+        )
+        {
+            ReservePort = int.TryParse(
+                $"{Array.Find(inbounds, AddedReserves.IsRealityReserve)?["port"]}",
+                CultureInfo.InvariantCulture,
+                out int port
+            )
+                ? port
+                : null,
+        };
     }
 
     /// <summary>The same with the operator's choice of a target.</summary>
