@@ -31,7 +31,7 @@ internal sealed partial class EdgeSupervisor(
     private EdgeTable? _adopted;
 
     /// <summary>HAProxy's process.</summary>
-    public IProcessSlot Slot { private get; init; } = new ProcessSlot(Title, launcher, dataPlane, DataPlaneClient.EdgeProxy);
+    public IProcessSlot Slot { get; init; } = new ProcessSlot(Title, launcher, dataPlane, DataPlaneClient.EdgeProxy);
 
     /// <summary>Why this node must not run it; <c>null</c> if it may. The controller is then degraded, which the status shows.</summary>
     public string? Refusal { get; init; }

@@ -38,7 +38,7 @@ internal sealed partial class SiteSupervisor(
     private SiteSettings? _wanted;
 
     /// <summary>The site's process.</summary>
-    public IProcessSlot Slot { private get; init; } = new ProcessSlot(Title, launcher, dataPlane, DataPlaneClient.Site);
+    public IProcessSlot Slot { get; init; } = new ProcessSlot(Title, launcher, dataPlane, DataPlaneClient.Site);
 
     // A working site closes a connection without a request.
     Func<CancellationToken, Task> ISupervisedProgram.Probe => token => Slot.AskAsync(_wanted!.HttpSocket, "", token);
