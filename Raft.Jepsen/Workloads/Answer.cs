@@ -41,8 +41,10 @@ internal sealed record Answer(Outcome Outcome)
         {
             HttpStatusCode.OK or HttpStatusCode.Created or HttpStatusCode.Accepted or HttpStatusCode.NoContent => Outcome.Ok,
             HttpStatusCode.Conflict or HttpStatusCode.ServiceUnavailable or HttpStatusCode.TemporaryRedirect => Outcome.Fail,
-            HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden or HttpStatusCode.NotFound
-                or HttpStatusCode.MethodNotAllowed or HttpStatusCode.UnsupportedMediaType
+            HttpStatusCode.BadRequest or HttpStatusCode.NotFound or HttpStatusCode.MethodNotAllowed or HttpStatusCode.UnsupportedMediaType
+                => throw new HarnessException(
+                    $"The node answered with {Describe(answer)}. Implement that operation, or choose a --workload that lacks it."),
+            HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden
                 => throw new HarnessException($"The node answered with {Describe(answer)}. Serve that operation without authentication."),
             _ => Outcome.Unknown,
         };

@@ -58,12 +58,27 @@ internal sealed class Load
     public long Reads => Interlocked.Read(ref _reads);
 
     /// <summary>Runs all clients until they are told to stop; each ends what it is at.</summary>
-    public Task RunAsync(CancellationToken stop)
-        => Task.WhenAll(Enumerable.Range(0, Options.Concurrency).Select(number =>
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        await Task.WhenAll(Enumerable.Range(0, Options.Concurrency).Select(RunClientAsync)).ConfigureAwait(false);
+
+        async Task RunClientAsync(int number)
         {
             bool usesSession = Options.Workload == Workload.Session || (Options.Workload == Workload.Mixed && number % 2 == 1);
-            return new LoadClient(this, _streams.Open(RandomPurpose.Client, number), usesSession).RunAsync(stop);
-        }));
+            try
+            {
+                var client = new LoadClient(this, _streams.Open(RandomPurpose.Client, number), usesSession);
+                await client.RunAsync(end.Token).ConfigureAwait(false);
+            }
+            catch (HarnessException)
+            {
+                // The other clients may be waiting for this one's request, and the run for all of them.
+                await end.CancelAsync().ConfigureAwait(false);
+                throw;
+            }
+        }
+    }
 
     /// <summary>
     /// Waits. Whoever waits goes on where the clock, or whoever stops it, has just been; <see cref="Task.Delay(TimeSpan, CancellationToken)"/> would leave that

@@ -188,6 +188,14 @@ public sealed class PackageTests
         Assert.That(result.GetProperty("strikes").EnumerateObject().Count(fault => fault.Value.GetInt32() > 0), Is.EqualTo(5));
     }
 
+    [Test]
+    [Nightly]
+    public async Task A_workload_that_the_service_lacks_ends_the_run_at_once()
+    {
+        (JsonElement result, _) = await RunGuideAsync(FaultTestingGuide.Bug.None, exitCode: 2, "--workload", "bank", "--time", "1h");
+        Assert.That(result.GetProperty("problems")[0].GetString(), Does.Contain("status 400. Implement that operation"));
+    }
+
     [TestCase(nameof(FaultTestingGuide.Bug.AnswerBeforeCommit), "lost-append|stale-read|reordered")]
     [TestCase(nameof(FaultTestingGuide.Bug.RetryWithoutSession), "duplicate")]
     [Nightly]
@@ -253,9 +261,10 @@ public sealed class PackageTests
     /// <returns>The result of the run, and its directory.</returns>
     private async Task<(JsonElement Result, string Output)> RunGuideAsync(FaultTestingGuide.Bug bug, int exitCode, params string[] options)
     {
-        string sources = _folder.CreateSubdirectory($"guide-sources-{bug}").FullName, output = Path.Combine(sources, "run");
+        string name = $"guide-{Guid.NewGuid():N}";
+        string sources = _folder.CreateSubdirectory($"{name}-sources").FullName, output = Path.Combine(sources, "run");
         new FaultTestingGuide().WriteSources(sources, bug);
-        string program = await BuildAsync($"guide-{bug}", sources);
+        string program = await BuildAsync(name, sources);
         return (await FaultTestingGuide.RunAsync(await _tool.Value, output, exitCode, [.. options, "--", "dotnet", program]), output);
     }
 
