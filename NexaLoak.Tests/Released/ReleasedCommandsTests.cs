@@ -54,8 +54,8 @@ public sealed partial class ReleasedCommandsTests
         Assert.That(demanded, Is.SubsetOf(options.Select(line => line.Split(' ')[0])), "an option that did not exist is not required");
         Assert.That(
             help.Output,
-            Has.Some.AnyOf($"  {command} [options]", $"  {command} [command] [options]"),
-            "the arguments are the same");
+            Has.Some.AnyOf($"  {command} [options]", $"  {command} [command] [options]", $"  {command} [<PROGRAM>...] [options]"),
+            "no argument is required");
     }
 
     // The help omits earlier spellings, so this asks the parser.

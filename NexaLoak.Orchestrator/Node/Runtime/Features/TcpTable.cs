@@ -4,6 +4,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features;
 

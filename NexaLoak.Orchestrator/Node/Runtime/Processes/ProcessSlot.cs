@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
-using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Processes;

@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace NexaLoak.Orchestrator.Features;
+namespace NexaLoak.Orchestrator.Processes;
 
 /// <summary>An open TCP connection.</summary>
 /// <param name="Inode">Identifies the socket.</param>

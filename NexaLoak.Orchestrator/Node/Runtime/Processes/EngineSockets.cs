@@ -5,7 +5,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace NexaLoak.Orchestrator.Features;
+namespace NexaLoak.Orchestrator.Processes;
 
 /// <summary>The open sockets of the engine's process. Who has started a process may borrow its sockets, and end the connection for both.</summary>
 internal static partial class EngineSockets
