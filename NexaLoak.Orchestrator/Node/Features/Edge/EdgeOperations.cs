@@ -43,7 +43,7 @@ internal static class EdgeOperations
                 use => new EdgeBackendResponse(use.Server, use.State.ToLowerInvariant(), use.Open, use.Total)
             );
         }
-        catch (SocketException error)
+        catch (Exception error) when (error is SocketException or IOException)
         {
             throw OperatorException.Unavailable(
                 $"HAProxy does not answer: {error.Message} See 'nexaloak servers logs' for the cause.",
