@@ -1,6 +1,5 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;

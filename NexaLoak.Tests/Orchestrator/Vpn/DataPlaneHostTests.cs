@@ -182,6 +182,20 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task A_start_removes_the_socket_of_a_killed_run_but_no_file_with_content()
+    {
+        using var folder = new TempDirectory();
+        (string stale, string data) = (Path.Combine(folder.Path, "in.sock"), Path.Combine(folder.Path, "data"));
+        using var left = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        left.Bind(new UnixDomainSocketEndPoint(stale));
+        await File.WriteAllTextAsync(data, "kept");
+
+        await _dataPlane.Client.StartAsync("test", ["true"], label: "", new ProgramFiles("unused") { OwnSockets = [stale, data] });
+
+        Assert.That(Directory.GetFileSystemEntries(folder.Path), Is.EqualTo([data]));
+    }
+
+    [Test]
     public async Task Bad_requests_leave_the_engine_running()
     {
         int pid = await LeaveEngineAsync();

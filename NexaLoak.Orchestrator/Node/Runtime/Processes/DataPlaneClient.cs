@@ -31,14 +31,14 @@ internal sealed class DataPlaneClient(string path)
 
     private volatile bool _hasTimedOut;
 
-    /// <summary>What to tell the operator from a request's timeout until the next reply; otherwise empty.</summary>
+    /// <summary>What to tell the operator from a request's timeout until the next reply, or while a file cannot be shared.</summary>
     public string Trouble =>
         _hasTimedOut
             ? $"{Unit} does not answer, so the node can neither restart the engine nor disconnect users. "
                 + $"If systemd does not restart it within two minutes, run 'systemctl restart {Unit}', which closes all connections. "
                 + "If it keeps failing after an upgrade, run 'nexaloak upgrade' with the previous package, "
                 + "or with a corrected one once new features are active."
-            : "";
+            : Files?.Trouble ?? "";
 
     /// <summary>How long a request may take.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
@@ -80,6 +80,7 @@ internal sealed class DataPlaneClient(string path)
             Program = program,
             Command = { command.Select(word => word == files?.Config ? config! : word) },
             Label = label,
+            OwnSockets = { files?.OwnSockets ?? [] },
             EngineConfiguration = program == Engine ? config ?? "" : "",
             Environment = { environment ?? new Dictionary<string, string>() },
         };

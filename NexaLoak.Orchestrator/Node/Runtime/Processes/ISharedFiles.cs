@@ -3,6 +3,9 @@ namespace NexaLoak.Orchestrator.Processes;
 /// <summary>The files that the node has given to the programs in the data plane. All members throw the usual I/O errors.</summary>
 internal interface ISharedFiles
 {
+    /// <summary>What the last refresh has found for the operator to fix; empty for nothing.</summary>
+    string Trouble { get; }
+
     /// <summary>Prepares the start of a program that does not run, and returns the config to start it with.</summary>
     string Share(string program, ProgramFiles files);
 

@@ -28,6 +28,13 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
     private readonly string _files = Path.Combine(root, "files");
 
     /// <inheritdoc/>
+    public string Trouble
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    } = "";
+
+    /// <inheritdoc/>
     public string Share(string program, ProgramFiles files)
     {
         lock (_gate)
@@ -40,7 +47,11 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
             }
 
             PrivateFile.Replace(ListOf(program), files.ToJson());
-            Update(program, files);
+            if (Update(program, files) is { } unreadable)
+            {
+                throw new OperatorException(unreadable);
+            }
+
             Write(CopyOf(program, files.Config), content => Translate(files.Config, content, moved));
             return CopyOf(program, files.Config);
         }
@@ -51,16 +62,19 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
     {
         lock (_gate)
         {
+            string? trouble = null;
             foreach (string list in Directory.GetFiles(_files, "*.json"))
             {
                 (string program, var files) = (Path.GetFileNameWithoutExtension(list), ProgramFiles.Parse(File.ReadAllText(list)));
-                Update(program, files);
+                trouble = Update(program, files) ?? trouble;
                 var config = new FileInfo(CopyOf(program, files.Config));
                 if (config.Exists && time.GetUtcNow() - config.LastWriteTimeUtc > ConfigLifetime)
                 {
                     config.Delete();
                 }
             }
+
+            Trouble = trouble ?? "";
         }
     }
 
@@ -117,9 +131,19 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
         }
     }
 
-    private static void UpdateCopy(string original, string copy)
+    /// <returns>False if the original cannot be read. A running program then keeps its copy.</returns>
+    private static bool TryUpdateCopy(string original, string copy)
     {
-        byte[]? content = File.Exists(original) ? File.ReadAllBytes(original) : null;
+        byte[]? content;
+        try
+        {
+            content = File.Exists(original) ? File.ReadAllBytes(original) : null;
+        }
+        catch (UnauthorizedAccessException)
+        {
+            return false;
+        }
+
         if (content is null && File.Exists(copy))
         {
             File.Delete(copy);
@@ -128,6 +152,8 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
         {
             Write(copy, target => target.Write(content));
         }
+
+        return true;
     }
 
     // The program may not create files beside it, so the node does, also after a rotation.
@@ -143,12 +169,17 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
         }
     }
 
-    private void Update(string program, ProgramFiles files)
+    /// <returns>What the operator must do about a file that the node cannot read; <c>null</c> if there is none.</returns>
+    private string? Update(string program, ProgramFiles files)
     {
-        Array.ForEach(files.Copied, path => UpdateCopy(path, CopyOf(program, path)));
+        string[] unreadable = Array.FindAll(files.Copied, path => !TryUpdateCopy(path, CopyOf(program, path)));
         Array.ForEach(files.Logs, CreateLog);
         Array.ForEach([.. files.Logs, .. files.OutsideSockets], path => access.Grant(path, ReadWrite));
         Array.ForEach(files.Readable, path => access.Grant(path, UnixFileMode.OtherRead | UnixFileMode.OtherExecute));
+        return unreadable is [var first, ..]
+            ? $"The node cannot read {first}, without which the VPN engine does not start. "
+                + $"Run 'chown {Environment.UserName} {first}', also after each renewal."
+            : null;
     }
 
     /// <summary>Makes a socket's usual path lead to the shared directory, unless the program can use that path itself.</summary>
@@ -156,15 +187,13 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
     {
         try
         {
-            if (File.GetUnixFileMode(Path.GetDirectoryName(socket)!).HasFlag(UnixFileMode.OtherWrite))
+            if (!StaleSocket.TryDelete(socket) || File.GetUnixFileMode(Path.GetDirectoryName(socket)!).HasFlag(UnixFileMode.OtherWrite))
             {
-                // These may be left from a program that ran as the node's user.
-                File.Delete(socket);
-                File.Delete($"{socket}.lock");
+                // It may be left from a program that ran as the node's user.
+                StaleSocket.TryDelete($"{socket}.lock");
                 return false;
             }
 
-            File.Delete(socket);
             File.Delete(PlaceOf(socket));
             File.CreateSymbolicLink(socket, PlaceOf(socket));
             return true;

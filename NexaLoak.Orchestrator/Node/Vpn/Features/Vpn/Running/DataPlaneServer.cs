@@ -190,6 +190,13 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
         }
 
         await StopAsync(request.Program);
+
+        // A link leads to the shared directory, which the node has cleared.
+        foreach (string socket in request.OwnSockets.Where(path => new FileInfo(path).LinkTarget is null))
+        {
+            StaleSocket.TryDelete(socket);
+        }
+
         var log = new EngineLog(loggers.CreateLogger<EngineLog>());
         if (request.EngineConfiguration.Length > 0)
         {
