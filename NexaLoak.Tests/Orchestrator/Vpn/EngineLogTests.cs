@@ -17,7 +17,7 @@ public sealed class EngineLogTests
 
     [TestCase("null", "{}")]
     [TestCase("""{"Access":"none","loglevel":"info"}""", """{"loglevel":"info"}""")]
-    [TestCase("""{"access":"/dev/stdout","error":"/e"}""", """{"error":"/e"}""")]
+    [TestCase("""{"access":"/dev/stdout","error":"/e"}""", """{"nexaloakLog":{"error":"/e"}}""")]
     [TestCase("""{"loglevel":"NONE","access":"/a","error":"/e"}""", """{"loglevel":"error","error":"none"}""")]
     [TestCase("""{"maskAddress":"half","error":"none"}""", """{"error":"none","nexaloakLog":{"maskAddress":"half"}}""")]
     public void The_engine_writes_an_unmasked_access_log_to_its_output(string given, string expected) =>

@@ -28,9 +28,10 @@ internal static class AccessLog
         if (log.Text("maskAddress") is { Length: > 0 })
         {
             Delegate(log, "maskAddress");
-            DelegateFile(log, "error");
         }
 
+        // An engine does not start if it cannot open a log, as after a rotation to another owner.
+        DelegateFile(log, "error");
         DelegateFile(log, "access");
         log.Remove("access");
     }

@@ -81,6 +81,6 @@ internal sealed partial class EngineLog(ILogger<EngineLog> logger)
     [LoggerMessage(LogLevel.Warning, "Failed to read the log settings from {File}; the node writes no VPN log files: {Reason}")]
     private partial void LogNotRead(string file, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Failed to write the VPN log {File}: {Reason} Name a writable file in the VPN config.")]
+    [LoggerMessage(LogLevel.Warning, "Failed to write the VPN log {File}: {Reason} Give it to the user nexaloak, or name another file.")]
     private partial void LogNotWritten(string file, string reason);
 }
