@@ -54,15 +54,17 @@ internal sealed class ProcessSupervisorTests
         Assert.That(program.Launches, Is.EqualTo(1));
     }
 
-    [Test]
-    public async Task A_hung_process_is_replaced()
+    [TestCase(null, 60)]
+    [TestCase(0.5, 60)]
+    [TestCase(0.001, 15)]
+    public async Task A_hung_process_is_replaced_and_sooner_if_it_wants_no_CPU(double? load, int seconds)
     {
-        await using var program = new SupervisedModel(isRunning: true) { Answer = new TaskCompletionSource().Task };
+        await using var program = new SupervisedModel(isRunning: true) { Answer = new TaskCompletionSource().Task, Load = load };
         StartRequest request = await RequestAsync(program, isRestart: false);
 
         await program.Time.AdvanceUntilAsync(() => program.Launches == 1, "it is restarted");
 
-        Assert.That(await request.Failed.Task, Is.EqualTo("It did not answer for 60 s."));
+        Assert.That(await request.Failed.Task, Is.EqualTo($"It did not answer for {seconds} s."));
     }
 
     [Test]

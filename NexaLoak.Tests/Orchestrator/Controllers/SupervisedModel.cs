@@ -46,6 +46,9 @@ internal sealed class SupervisedModel : ISupervisedProgram, IAsyncDisposable
     /// <summary>What probes wait for, until the next start.</summary>
     public Task Answer { get; set; } = Task.CompletedTask;
 
+    /// <summary>The share of a core that it wants; <c>null</c> if the kernel does not say.</summary>
+    public double? Load { get; init; }
+
     public bool IsRunning => _exit is { Task.IsCompleted: false };
 
     public int Launches => Volatile.Read(ref _launches);
@@ -63,6 +66,8 @@ internal sealed class SupervisedModel : ISupervisedProgram, IAsyncDisposable
             Interlocked.Increment(ref _probes);
             return Answer.WaitAsync(token);
         };
+
+    public CpuTime ReadCpuTime() => Load is { } load ? new(TimeSpan.FromSeconds(1), Time.GetElapsedTime(0) * load, default) : default;
 
     public void Crash() => _exit?.TrySetResult("It was killed.");
 

@@ -32,6 +32,9 @@ internal sealed class Companion(string name, Timeline timeline, Machine machine,
 
     public void Crash() => _exit?.TrySetResult("It has crashed.");
 
+    /// <summary>Without a lack of CPU, it needs next to none.</summary>
+    public CpuTime ReadCpuTime() => new(TimeSpan.FromSeconds(1), machine.LacksCpu && !IsHung ? timeline.Now : default, default);
+
     public Task<bool> RunsWithAsync(string settings) => Task.FromResult(IsAlive && settings == _settings);
 
     public async Task StartAsync(IReadOnlyList<string> command, ProgramFiles files, string settings, Action<string>? onOutput = null)

@@ -74,6 +74,8 @@ internal sealed partial class EdgeSupervisor(
         await Slot.StartAsync([settings.Program, "-db", "-f", file], files, Identify());
     }
 
+    CpuTime ISupervisedProgram.ReadCpuTime() => Slot.ReadCpuTime();
+
     Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => Slot.StopAsync();
 
     Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => Slot.WaitForExitAsync(cancellationToken);

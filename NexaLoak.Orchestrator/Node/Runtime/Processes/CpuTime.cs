@@ -27,9 +27,9 @@ internal readonly record struct CpuTime(TimeSpan Running, TimeSpan Waiting, Time
 
             TimeSpan Total(int field) => TimeSpan.FromTicks(threads.Sum(thread => thread[field]) / TimeSpan.NanosecondsPerTick);
         }
-        catch (IOException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // The process has ended, or the kernel has no scheduler statistics.
+            // The process has ended or is hidden, or the kernel has no scheduler statistics.
             return default;
         }
     }

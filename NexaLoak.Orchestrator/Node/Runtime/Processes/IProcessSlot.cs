@@ -6,6 +6,9 @@ internal interface IProcessSlot
     /// <summary>The ID of the process, also after its exit; 0 if there is none.</summary>
     int Pid { get; }
 
+    /// <inheritdoc cref="ISupervisedProgram.ReadCpuTime"/>
+    CpuTime ReadCpuTime();
+
     /// <summary>Whether the process runs with these settings, perhaps since before this node started.</summary>
     Task<bool> RunsWithAsync(string settings);
 

@@ -9,6 +9,9 @@ internal interface ISupervisedProgram
     /// <summary>Completes when the program has answered, or throws a socket error; <c>null</c> if it has no such probe.</summary>
     Func<CancellationToken, Task>? Probe => null;
 
+    /// <summary>Its CPU time so far, which tells a hung program from a busy one; zero if that is unknown.</summary>
+    CpuTime ReadCpuTime() => default;
+
     /// <summary>Compares what should run with what does. A process that an earlier node has left is adopted if it is current.</summary>
     Task<ProgramState> InspectAsync(CancellationToken cancellationToken);
 

@@ -20,6 +20,9 @@ internal sealed class ProcessSlot(string title, ChildLauncher launcher, DataPlan
     public int Pid { get; private set; }
 
     /// <inheritdoc/>
+    public CpuTime ReadCpuTime() => CpuTime.Of(Pid);
+
+    /// <inheritdoc/>
     public async Task<bool> RunsWithAsync(string settings)
     {
         await AdoptAsync();

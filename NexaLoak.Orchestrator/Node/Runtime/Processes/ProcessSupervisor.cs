@@ -225,9 +225,14 @@ internal sealed partial class ProcessSupervisor(
 
     private async Task<string?> WaitForHangAsync(CancellationToken token)
     {
-        await (program.Probe is { } probe ? new ProgramProbe(probe, time).WaitForHangAsync(token) : Task.Delay(Timeout.Infinite, token));
+        if (program.Probe is not { } probe)
+        {
+            return await PauseAsync(Timeout.InfiniteTimeSpan, token);
+        }
+
+        TimeSpan silence = await new ProgramProbe(probe, time).WaitForHangAsync(program.ReadCpuTime, token);
         await program.KillAsync(CancellationToken.None);
-        return $"It did not answer for {ProgramProbe.AnswerTimeout.TotalSeconds:0} s.";
+        return $"It did not answer for {silence.TotalSeconds:0} s.";
     }
 
     private async Task<string?> TendAsync(CancellationToken token)

@@ -92,6 +92,8 @@ internal sealed partial class SiteSupervisor(
         await Slot.StartAsync([.. ThisProgram.Command, "site", file], NeedsOf(settings, file), Identify(settings), LogOutput);
     }
 
+    CpuTime ISupervisedProgram.ReadCpuTime() => Slot.ReadCpuTime();
+
     Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken) => Slot.StopAsync();
 
     Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => Slot.WaitForExitAsync(cancellationToken);
