@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
@@ -80,8 +81,45 @@ public sealed class RelayEndsTests
         await entry.StopAsync(CancellationToken.None);
     }
 
-    private static ReverseRelaySupervisor End(LoopbackFleet fleet, ulong node, string folder, ChildLauncher launcher) =>
-        new(folder, new InstalledV2Ray(), launcher, fleet.ReporterOf(node), fleet.RaftOf(node), fleet.State, TimeProvider.System, NullLogger<ReverseRelaySupervisor>.Instance);
+    [Test]
+    public async Task In_the_data_plane_a_relay_outlives_the_node_is_adopted_and_ends_if_it_was_closed_meanwhile()
+    {
+        V2Ray.Require();
+        var fleet = new LoopbackFleet(servicePort: 443);
+        fleet.Send(RelayFleet.Hide(), 3);
+        fleet.Open();
+        using var folder = new TempDirectory();
+        using var launcher = new ChildLauncher();
+        await using var plane = new LocalDataPlane();
+        string name = $"{DataPlaneClient.RelayPrefix}{fleet.Relay.Number}-entry";
+
+        await RunNodeAsync(() => ConnectsAsync(fleet.Relay.Ports[0].Public), "the entry takes connections");
+        int pid = await PidAsync();
+        Assert.That(await ConnectsAsync(fleet.Relay.Ports[0].Public), Is.True, "without a node");
+
+        using var log = new LogSink();
+        await RunNodeAsync(() => Task.FromResult(log.Informations.Any()), "it is adopted", log.CreateLogger<ReverseRelaySupervisor>());
+        Assert.That(await PidAsync(), Is.EqualTo(pid));
+
+        fleet.Close();
+        await RunNodeAsync(async () => await PidAsync() == 0, "the closed relay has ended");
+
+        async Task<int> PidAsync() => (await plane.Client.DescribeAsync(name)).Pid;
+
+        async Task RunNodeAsync(Func<Task<bool>> until, string what, ILogger<ReverseRelaySupervisor>? logger = null)
+        {
+            using ReverseRelaySupervisor node = End(fleet, 1, folder.Path, launcher, plane.Client, logger);
+            await node.StartAsync(CancellationToken.None);
+            await Eventually.HoldsAsync(until, what);
+            await node.StopAsync(CancellationToken.None);
+        }
+    }
+
+    private static ReverseRelaySupervisor End(
+        LoopbackFleet fleet, ulong node, string folder, ChildLauncher launcher, DataPlaneClient? dataPlane = null,
+        ILogger<ReverseRelaySupervisor>? logger = null) =>
+        new(folder, new InstalledV2Ray(), launcher, fleet.ReporterOf(node), fleet.RaftOf(node), fleet.State, TimeProvider.System,
+            logger ?? NullLogger<ReverseRelaySupervisor>.Instance, dataPlane);
 
     private static bool IsFree(int port)
     {

@@ -84,9 +84,8 @@ internal sealed class SimulatedNode : IAsyncDisposable
         Get<RunningUsers>().Connect = (_, _) => endpoints;
         Get<EngineWatchdog>().Probe = (_, options, _, token) => endpoints.CallAsync(options.AnswerTimeout, token);
 
-        // Xray measures the site when it starts, and relays end with their node.
+        // Xray measures the site when it starts.
         machine.Site.MayStop = () => Get<EngineSupervisor>().IsStarting;
-        machine.Relay.MayStop = () => _stop.IsCancellationRequested;
         Faults =
         [
             new(timeline, machine.Site, Get<SiteSupervisor>().Health),

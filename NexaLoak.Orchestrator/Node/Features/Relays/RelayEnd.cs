@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
@@ -8,7 +10,7 @@ using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Relays;
 
-/// <summary>The engine process at this server's end of one reverse relay.</summary>
+/// <summary>The engine process at this server's end of one reverse relay. In the data plane it outlives the node.</summary>
 internal sealed partial class RelayEnd(
     Relay relay,
     bool isEntry,
@@ -26,20 +28,27 @@ internal sealed partial class RelayEnd(
     private static readonly TimeSpan PortRetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly IProcessSlot _slot = createSlot(NameOf(relay, isEntry));
-    private readonly string _probeSocket = $"nexaloak-relay-{Guid.NewGuid():N}";
+
+    // The next node finds it again, and a stranger cannot guess it.
+    private readonly string _probeSocket = $"nexaloak-relay-{Derive(relay, $"probe {folder} {NameOf(relay, isEntry)}")}";
 
     /// <summary>Degraded while the process keeps crashing, or its tunnels cannot be watched.</summary>
     public ControllerHealth Health { get; } = new(time);
+
+    /// <summary>Its name in the data plane.</summary>
+    public string Name => NameOf(relay, isEntry);
 
     public string Title => $"The relay from {relay.Entry} to {relay.Exit}";
 
     /// <summary>A working engine closes a connection without a request.</summary>
     public Func<CancellationToken, Task> Probe => token => _slot.AskAsync($"\0{_probeSocket}", "", token);
 
-    private string ConfigFile => Path.Combine(folder, $"{NameOf(relay, isEntry)}.json");
+    private string ConfigFile => Path.Combine(folder, $"{Name}.json");
 
-    /// <summary>Keeps the process running until the token is cancelled, and then kills it.</summary>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Keeps the process running.</summary>
+    /// <param name="cancellationToken">Ends that, and kills the process.</param>
+    /// <param name="nodeStopping">If this is cancelled too, a process in the data plane is left to the next node.</param>
+    public async Task RunAsync(CancellationToken cancellationToken, CancellationToken nodeStopping)
     {
         using var supervisor = new ProcessSupervisor(Title, this, Health, time, logger) { ProgramReportsFailedStarts = true };
         try
@@ -51,12 +60,20 @@ internal sealed partial class RelayEnd(
         }
         finally
         {
-            await KillAsync(CancellationToken.None);
+            await (nodeStopping.IsCancellationRequested ? _slot.ReleaseAsync() : _slot.StopAsync());
+            DeleteConfig();
         }
     }
 
-    /// <summary>The supervisor asks only at first and after a failure.</summary>
-    public Task<ProgramState> InspectAsync(CancellationToken cancellationToken) => Task.FromResult(ProgramState.NeedsStart);
+    /// <inheritdoc/>
+    public CpuTime ReadCpuTime() => _slot.ReadCpuTime();
+
+    /// <inheritdoc/>
+    public async Task<ProgramState> InspectAsync(CancellationToken cancellationToken)
+    {
+        (IReadOnlyList<string> command, string config) = await DescribeAsync(cancellationToken);
+        return await _slot.RunsWithAsync(Identify(command, config)) ? ProgramState.Current : ProgramState.NeedsStart;
+    }
 
     /// <inheritdoc/>
     public async Task LaunchAsync(CancellationToken cancellationToken)
@@ -75,22 +92,14 @@ internal sealed partial class RelayEnd(
             await Task.Delay(PortRetryDelay, time, cancellationToken);
         }
 
-        (IReadOnlyList<string> command, bool isXray) = await engine.FindAsync(ConfigFile, cancellationToken);
-        RelayKeys keys = RelayKeys.Of(relay, isXray);
-        JsonObject root = isEntry ? RelayConfiguration.OfEntry(relay, keys, isXray) : RelayConfiguration.OfExit(relay, keys, isXray);
-        root.Items("inbounds").Add((JsonNode)CheckAccess.LivenessInbound(_probeSocket));
-        string config = root.ToJsonString();
+        (IReadOnlyList<string> command, string config) = await DescribeAsync(cancellationToken);
         PrivateFile.Replace(ConfigFile, config);
-        await _slot.StartAsync(command, EngineNeeds.Of(command, ConfigFile), config);
+        await _slot.StartAsync(command, EngineNeeds.Of(command, ConfigFile), Identify(command, config));
         record.Write(_slot.Pid);
     }
 
     /// <inheritdoc/>
-    public async Task KillAsync(CancellationToken cancellationToken)
-    {
-        await _slot.StopAsync();
-        File.Delete(ConfigFile);
-    }
+    public Task KillAsync(CancellationToken cancellationToken) => _slot.StopAsync();
 
     /// <inheritdoc/>
     public Task<string> WaitForExitAsync(CancellationToken cancellationToken) => _slot.WaitForExitAsync(cancellationToken);
@@ -107,6 +116,28 @@ internal sealed partial class RelayEnd(
 
     private static string NameOf(Relay relay, bool isEntry) =>
         $"{DataPlaneClient.RelayPrefix}{relay.Number}-{(isEntry ? "entry" : "exit")}";
+
+    private static string Identify(IReadOnlyList<string> command, string config) => string.Join('\n', command.Append(config));
+
+    private static string Derive(Relay relay, string use) =>
+        Convert.ToHexStringLower(HMACSHA256.HashData(relay.Secret.Span, Encoding.UTF8.GetBytes(use)))[..32];
+
+    private async Task<(IReadOnlyList<string> Command, string Config)> DescribeAsync(CancellationToken cancellationToken)
+    {
+        (IReadOnlyList<string> command, bool isXray) = await engine.FindAsync(ConfigFile, cancellationToken);
+        RelayKeys keys = RelayKeys.Of(relay, isXray);
+        JsonObject root = isEntry ? RelayConfiguration.OfEntry(relay, keys, isXray) : RelayConfiguration.OfExit(relay, keys, isXray);
+        root.Items("inbounds").Add((JsonNode)CheckAccess.LivenessInbound(_probeSocket));
+        return (command, root.ToJsonString());
+    }
+
+    private void DeleteConfig()
+    {
+        if (File.Exists(ConfigFile))
+        {
+            File.Delete(ConfigFile);
+        }
+    }
 
     [LoggerMessage(LogLevel.Information, "The relay from {Entry} to {Exit} is running.")]
     private partial void LogRunning(string entry, string exit);

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Processes;
+
 namespace NexaLoak.Orchestrator.Features.Relays;
 
 /// <summary>Servers that are reached through others.</summary>
@@ -10,7 +12,7 @@ internal static class RelayServices
         .AddSingleton<RelayReporter>()
         .AddController<PortForwardController>()
         .AddController<RelayProber>()
-        .AddController(all => ActivatorUtilities.CreateInstance<ReverseRelaySupervisor>(all, folder));
+        .AddController(all => DataPlaneLocator.Create<ReverseRelaySupervisor>(all, folder));
 
     /// <summary>Registers what servers do that vote: they make the relays.</summary>
     /// <param name="services">The node's services.</param>

@@ -25,17 +25,18 @@ internal sealed class ReverseRelaySupervisor(
     FleetState state,
     TimeProvider time,
     ILogger<ReverseRelaySupervisor> logger,
-    DataPlaneLocator? dataPlane = null
+    DataPlaneClient? dataPlane = null
 ) : Controller(time, logger)
 {
     private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<Relay, (RelayEnd Process, CancellationTokenSource End, Task Run)> _ends = [];
     private readonly ILogger _logger = logger;
+    private bool _hasStoppedLeftovers;
 
     /// <summary>Gives the process for an end, by its name.</summary>
     public Func<string, IProcessSlot> CreateSlot { private get; init; } =
-        name => new ProcessSlot("The relay", launcher, dataPlane?.Client, name);
+        name => new ProcessSlot("The relay", launcher, dataPlane, name);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Relays, HealthInterval);
@@ -43,6 +44,8 @@ internal sealed class ReverseRelaySupervisor(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
+        // Until then, the state may lack relays that an earlier node has left running.
+        bool isCurrent = raft.Status.IsReady;
         FleetData fleet = state.View.Fleet;
         FleetNode? self = fleet.NodeByRaftId(raft.Id.Value);
         Relay[] wanted =
@@ -56,7 +59,13 @@ internal sealed class ReverseRelaySupervisor(
         {
             var end = CancellationTokenSource.CreateLinkedTokenSource(Stopping);
             var process = new RelayEnd(relay, relay.Entry == self!.Name, folder, engine, CreateSlot, reporter, Time, _logger);
-            _ends.Add(relay, (process, end, WatchAsync(process.RunAsync(end.Token), end.Token)));
+            _ends.Add(relay, (process, end, WatchAsync(process.RunAsync(end.Token, Stopping), end.Token)));
+        }
+
+        if (isCurrent && self is not null && !_hasStoppedLeftovers && dataPlane is not null)
+        {
+            await dataPlane.StopRelaysAsync(except: [.. _ends.Values.Select(one => one.Process.Name)]);
+            _hasStoppedLeftovers = true;
         }
 
         RelayEnd? failing = _ends.Values.Select(one => one.Process).FirstOrDefault(process => process.Health.DegradedSince is not null);

@@ -99,6 +99,19 @@ internal sealed class DataPlaneClient(string path)
         Files?.Withdraw(program);
     }
 
+    /// <summary>Kills the ends of relays, also those of an earlier node.</summary>
+    public async Task StopRelaysAsync(IReadOnlyCollection<string> except)
+    {
+        // The names become paths, and a compromised data plane may send any.
+        IEnumerable<string> relays = (await DescribeItselfAsync()).Programs.Where(name =>
+            name.StartsWith(RelayPrefix, StringComparison.Ordinal) && Path.GetFileName(name) == name
+        );
+        foreach (string relay in relays.Except(except))
+        {
+            await StopAsync(relay);
+        }
+    }
+
     /// <summary>Stores bytes in memory for as long as this run of the program lasts.</summary>
     public Task SaveNoteAsync(string program, ByteString note) =>
         SendAsync(

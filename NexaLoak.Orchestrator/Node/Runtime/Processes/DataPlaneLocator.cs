@@ -1,3 +1,5 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace NexaLoak.Orchestrator.Processes;
 
 /// <summary>Decides once whether this node runs the engine and HAProxy in the data plane, or as its own child processes.</summary>
@@ -45,6 +47,16 @@ internal sealed partial class DataPlaneLocator : IDisposable
 
     /// <summary>The data plane even if it is not to be used, since an earlier node may have left programs there.</summary>
     public DataPlaneClient? Reachable { get; }
+
+    /// <summary>Creates a service whose constructor takes an optional <see cref="Client"/>, and the given arguments.</summary>
+    public static T Create<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(
+        IServiceProvider services,
+        params object[] arguments
+    ) =>
+        ActivatorUtilities.CreateInstance<T>(
+            services,
+            services.GetService<DataPlaneLocator>()?.Client is { } client ? [.. arguments, client] : arguments
+        );
 
     /// <summary>Call this after replacing a file or a socket that a running program uses.</summary>
     public void RefreshFiles()

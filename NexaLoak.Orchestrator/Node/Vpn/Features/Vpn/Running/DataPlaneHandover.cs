@@ -20,7 +20,11 @@ internal sealed partial class DataPlaneHandover(DataPlaneLocator locator, ILogge
         try
         {
             locator.RefreshFiles();
-            await StopRelaysAsync(dataPlane);
+            if (locator.Client is null)
+            {
+                await dataPlane.StopRelaysAsync(except: []);
+            }
+
             if (!runsEdgeProxy || locator.Client is null)
             {
                 await dataPlane.StopAsync(DataPlaneClient.EdgeProxy);
@@ -50,25 +54,10 @@ internal sealed partial class DataPlaneHandover(DataPlaneLocator locator, ILogge
     {
         if (locator.Reachable is { } dataPlane)
         {
+            await dataPlane.StopRelaysAsync(except: []);
             await dataPlane.StopAsync(DataPlaneClient.EdgeProxy);
             await dataPlane.StopAsync(DataPlaneClient.Site);
             await dataPlane.StopAsync(DataPlaneClient.Engine);
-        }
-    }
-
-    // A node stops its relays when it exits, unless it crashes.
-    private static async Task StopRelaysAsync(DataPlaneClient dataPlane)
-    {
-        IEnumerable<string> programs = (await dataPlane.DescribeItselfAsync()).Programs;
-
-        // The names become paths, and a compromised data plane may send any.
-        foreach (
-            string relay in programs.Where(name =>
-                name.StartsWith(DataPlaneClient.RelayPrefix, StringComparison.Ordinal) && Path.GetFileName(name) == name
-            )
-        )
-        {
-            await dataPlane.StopAsync(relay);
         }
     }
 
