@@ -17,6 +17,9 @@ internal sealed record VpnReport(VpnServiceState State, string Engine, ulong Doc
     /// <summary>The last exit of a running engine that the node did not ask for; <c>null</c> for none.</summary>
     public (long UnixMs, string Reason)? LastCrash { get; init; }
 
+    /// <summary>Why the running engine would not start again; empty if it would.</summary>
+    public string RestartError { get; init; } = "";
+
     /// <summary>Why a setting of the engine is ignored; empty for none.</summary>
     public string IgnoredSetting { get; init; } = "";
 

@@ -77,6 +77,13 @@ internal sealed class SharedFilesTests
     }
 
     [Test]
+    public void An_error_names_the_operators_file_instead_of_its_copy() =>
+        Assert.That(
+            _shared.WithOriginalPaths("engine", $"open {Share()}: no such file"),
+            Is.EqualTo($"open {Node}/vpn.json: no such file")
+        );
+
+    [Test]
     public async Task A_link_in_place_of_a_log_opens_nothing()
     {
         File.CreateSymbolicLink($"{Node}/error.log", $"{Node}/node.key");

@@ -105,6 +105,7 @@ internal sealed class SimulatedNode : IAsyncDisposable
             typeof(VpnConfigController),
             typeof(VpnStepRunner),
             typeof(RestartDrain),
+            typeof(NextStartCheck),
             typeof(ServiceSteering),
             typeof(SiteSupervisor),
             typeof(EdgeSupervisor),

@@ -28,17 +28,18 @@ internal sealed class DataPlaneClient(string path)
     public const string RelayPrefix = "relay-";
 
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RunTimeout = TimeSpan.FromSeconds(60);
 
     private volatile bool _hasTimedOut;
 
-    /// <summary>What to tell the operator from a request's timeout until the next reply, or while a file cannot be shared.</summary>
+    /// <summary>What to tell the operator from a request's timeout until the next reply; otherwise empty.</summary>
     public string Trouble =>
         _hasTimedOut
             ? $"{Unit} does not answer, so the node can neither restart the engine nor disconnect users. "
                 + $"If systemd does not restart it within two minutes, run 'systemctl restart {Unit}', which closes all connections. "
                 + "If it keeps failing after an upgrade, run 'nexaloak upgrade' with the previous package, "
                 + "or with a corrected one once new features are active."
-            : Files?.Trouble ?? "";
+            : "";
 
     /// <summary>How long a request may take.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(30);
@@ -92,6 +93,42 @@ internal sealed class DataPlaneClient(string path)
         return (await SendAsync(request)).Pid;
     }
 
+    /// <summary>Runs a short-lived program to its end. The parameters are those of <see cref="StartAsync"/>.</summary>
+    /// <exception cref="IOException">It has not ended by itself.</exception>
+    public async Task<ProgramOutcome> RunAsync(
+        string program,
+        IReadOnlyList<string> command,
+        ProgramFiles? files,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await StartAsync(program, command, label: "", files);
+        }
+        catch
+        {
+            Files?.Withdraw(program);
+            throw;
+        }
+
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(RunTimeout);
+        try
+        {
+            DataPlaneReply end = await WaitForExitAsync(program, timeout.Token);
+            return end.Pid > 0 ? ProgramOutcome.Of(end.ExitCode, [end.LastLine]) : throw new IOException("it exited during a test.");
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new IOException($"a test did not end within {RunTimeout.TotalSeconds:0} s.");
+        }
+        finally
+        {
+            await StopAsync(program);
+        }
+    }
+
     /// <summary>Kills a program if it runs, and waits for its exit.</summary>
     public async Task StopAsync(string program)
     {
@@ -130,7 +167,10 @@ internal sealed class DataPlaneClient(string path)
         {
             try
             {
-                return await ExchangeAsync(new DataPlaneRequest { Action = DataPlaneAction.Wait, Program = program }, cancellationToken);
+                var request = new DataPlaneRequest { Action = DataPlaneAction.Wait, Program = program };
+                DataPlaneReply end = await ExchangeAsync(request, cancellationToken);
+                end.LastLine = Files?.WithOriginalPaths(program, end.LastLine) ?? end.LastLine;
+                return end;
             }
             catch (IOException)
             {

@@ -3,6 +3,9 @@ namespace NexaLoak.Orchestrator.Processes;
 /// <summary>Describes how a process ended.</summary>
 internal static class ExitStatus
 {
+    /// <summary>The exit code after SIGKILL.</summary>
+    public const int Killed = SignalBase + 9;
+
     // Like a shell, .NET reports a fatal signal as this plus the signal's number.
     private const int SignalBase = 128;
 

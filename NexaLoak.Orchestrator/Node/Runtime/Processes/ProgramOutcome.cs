@@ -5,8 +5,15 @@ namespace NexaLoak.Orchestrator.Processes;
 /// <param name="Lines">The last lines that it wrote.</param>
 internal sealed record ProgramOutcome(bool IsSuccess, IReadOnlyList<string> Lines)
 {
+    /// <summary>Whether it ended with SIGKILL, and so has not finished its work.</summary>
+    public bool WasKilled { get; private init; }
+
     /// <summary>The last line that is not empty.</summary>
     public string LastLine => Lines.LastOrDefault(line => line.Trim().Length > 0)?.Trim() ?? "it printed no output.";
+
+    /// <summary>The outcome with an exit code.</summary>
+    public static ProgramOutcome Of(int code, IReadOnlyList<string> lines) =>
+        new(code == 0, lines) { WasKilled = code == ExitStatus.Killed };
 
     /// <summary>Runs a program, and kills it after the <see cref="ProgramTimeout"/>.</summary>
     /// <exception cref="OperatorException">It can't be started, or did not end.</exception>
@@ -15,6 +22,6 @@ internal sealed record ProgramOutcome(bool IsSuccess, IReadOnlyList<string> Line
         await using ChildProcess process = await launcher.StartAsync(command[0], command);
         int code = await ProgramTimeout.WaitAsync(
             string.Join(' ', command), process.Exited, () => CpuTime.Of(process.Pid), TimeProvider.System, cancellationToken);
-        return new ProgramOutcome(code == 0, process.LastLines);
+        return Of(code, process.LastLines);
     }
 }

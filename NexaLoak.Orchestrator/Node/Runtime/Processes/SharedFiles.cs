@@ -28,13 +28,6 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
     private readonly string _files = Path.Combine(root, "files");
 
     /// <inheritdoc/>
-    public string Trouble
-    {
-        get => Volatile.Read(ref field);
-        private set => Volatile.Write(ref field, value);
-    } = "";
-
-    /// <inheritdoc/>
     public string Share(string program, ProgramFiles files)
     {
         lock (_gate)
@@ -47,9 +40,12 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
             }
 
             PrivateFile.Replace(ListOf(program), files.ToJson());
-            if (Update(program, files) is { } unreadable)
+            if (Update(program, files) is [var unreadable, ..])
             {
-                throw new OperatorException(unreadable);
+                throw new OperatorException(
+                    $"The node cannot read {unreadable}. Run 'chown {Environment.UserName} {unreadable}', also after each renewal, "
+                        + "and check that this user can enter the directory."
+                );
             }
 
             Write(CopyOf(program, files.Config), content => Translate(files.Config, content, moved));
@@ -62,21 +58,21 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
     {
         lock (_gate)
         {
-            string? trouble = null;
             foreach (string list in Directory.GetFiles(_files, "*.json"))
             {
                 (string program, var files) = (Path.GetFileNameWithoutExtension(list), ProgramFiles.Parse(File.ReadAllText(list)));
-                trouble = Update(program, files) ?? trouble;
+                Update(program, files);
                 var config = new FileInfo(CopyOf(program, files.Config));
                 if (config.Exists && time.GetUtcNow() - config.LastWriteTimeUtc > ConfigLifetime)
                 {
                     config.Delete();
                 }
             }
-
-            Trouble = trouble ?? "";
         }
     }
+
+    /// <inheritdoc/>
+    public string WithOriginalPaths(string program, string output) => output.Replace(CopyOf(program, "/"), "/", StringComparison.Ordinal);
 
     /// <inheritdoc/>
     public void Withdraw(string program)
@@ -137,7 +133,11 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
         byte[]? content;
         try
         {
-            content = File.Exists(original) ? File.ReadAllBytes(original) : null;
+            content = Directory.Exists(original) ? null : File.ReadAllBytes(original);
+        }
+        catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            content = null;
         }
         catch (UnauthorizedAccessException)
         {
@@ -165,21 +165,18 @@ internal sealed class SharedFiles(string root, GroupAccess access, TimeProvider 
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // It exists, or only the data plane may write there. Whoever writes the log reports any other cause.
+            // It exists, or only the data plane may write there. The log's writer reports any other cause.
         }
     }
 
-    /// <returns>What the operator must do about a file that the node cannot read; <c>null</c> if there is none.</returns>
-    private string? Update(string program, ProgramFiles files)
+    /// <returns>The files that the node cannot read.</returns>
+    private string[] Update(string program, ProgramFiles files)
     {
         string[] unreadable = Array.FindAll(files.Copied, path => !TryUpdateCopy(path, CopyOf(program, path)));
         Array.ForEach(files.Logs, CreateLog);
         Array.ForEach([.. files.Logs, .. files.OutsideSockets], path => access.Grant(path, ReadWrite));
         Array.ForEach(files.Readable, path => access.Grant(path, UnixFileMode.OtherRead | UnixFileMode.OtherExecute));
-        return unreadable is [var first, ..]
-            ? $"The node cannot read {first}, without which the VPN engine does not start. "
-                + $"Run 'chown {Environment.UserName} {first}', also after each renewal."
-            : null;
+        return unreadable;
     }
 
     /// <summary>Makes a socket's usual path lead to the shared directory, unless the program can use that path itself.</summary>

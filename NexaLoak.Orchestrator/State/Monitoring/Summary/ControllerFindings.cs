@@ -7,6 +7,7 @@ internal static class ControllerFindings
     private const long PersistentAfterMs = 60_000;
 
     private const string EngineSupervisor = "EngineSupervisor";
+    private const string NextStartCheck = "NextStartCheck";
 
     /// <summary>The degraded controllers, the asked node's first.</summary>
     public static IEnumerable<(string Server, string Controller, long SinceUnixMs)> Degraded(FleetData fleet, NodeView view) =>
@@ -20,7 +21,7 @@ internal static class ControllerFindings
 
     /// <summary>One finding for each server that has any, and one for each program that keeps failing.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
-        [.. FailingEngines(fleet, view), .. FailingPrograms(fleet, view), .. Retries(fleet, view)];
+        [.. FailingEngines(fleet, view), .. FailingRestarts(fleet, view), .. FailingPrograms(fleet, view), .. Retries(fleet, view)];
 
     private static bool IsLive(FleetData fleet, NodeView view, string server) =>
         server == view.Name || fleet.FindServer(server) is not { CrashedSince: not null };
@@ -36,6 +37,19 @@ internal static class ControllerFindings
             Message.Of("failure_disconnects", $"Each failure disconnects its users."),
             controller.Server == view.Name && view.Vpn.LastCrash is { } crash
                 ? Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(crash.Reason):error}")
+                : Wait.SeeLog(controller.Server)
+        );
+
+    private static IEnumerable<Verdict> FailingRestarts(FleetData fleet, NodeView view) =>
+        from controller in Degraded(fleet, view)
+        where controller.Controller == NextStartCheck && IsLive(fleet, view, controller.Server)
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("engine_would_not_start", $"The VPN engine of {controller.Server:server} would not start again"),
+            controller.SinceUnixMs,
+            Message.Of("serves_until_restart", $"It serves until its next restart or a reboot, so do not restart it yet."),
+            controller.Server == view.Name && view.Vpn.RestartError is { Length: > 0 } cause
+                ? Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(cause):error}")
                 : Wait.SeeLog(controller.Server)
         );
 
@@ -68,8 +82,8 @@ internal static class ControllerFindings
 
     private static IEnumerable<Verdict> Retries(FleetData fleet, NodeView view) =>
         from controller in Degraded(fleet, view)
-        where controller.Controller != EngineSupervisor && ProgramProblem(controller.Controller, controller.Server) is null
-        where IsLive(fleet, view, controller.Server)
+        where controller.Controller is not (EngineSupervisor or NextStartCheck)
+        where ProgramProblem(controller.Controller, controller.Server) is null && IsLive(fleet, view, controller.Server)
         group controller by controller.Server into server
         let problem = Message.Of("server_degraded", $"{server.Key:server} is degraded")
         select new Wait(

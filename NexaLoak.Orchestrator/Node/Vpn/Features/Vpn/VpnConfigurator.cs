@@ -258,20 +258,14 @@ internal sealed class VpnConfigurator(
             ProgramOutcome outcome = await launcher.RunAsync(engine.Test(file), cancellationToken);
             StartupTime = TimeSpan.FromTicks(Math.Min(2 * time.GetElapsedTime(begun).Ticks, MaxStartupTime.Ticks));
             string[] warnings = [.. EngineWarnings.In(outcome.Lines).Select(warning => UserLists.HideSecrets(warning, file))];
-            return outcome.IsSuccess ? (engine.Name, warnings) : throw OperatorException.Invalid(
-                $"{engine.Name} rejected the configuration: {Reason(UserLists.HideSecrets(outcome.LastLine, file), file)}");
+            return outcome.IsSuccess
+                ? (engine.Name, warnings)
+                : throw OperatorException.Invalid(EngineRejection.Describe(engine, outcome, file));
         }
         finally
         {
             File.Delete(file);
         }
-    }
-
-    // The engines name each function that an error has passed, outermost first.
-    private static string Reason(string line, string file)
-    {
-        string[] parts = line.Replace(file, "the configuration", StringComparison.Ordinal).Split(" > ");
-        return $"{string.Join(": ", parts.Length > 1 ? parts[1..] : parts).TrimEnd('.')}.";
     }
 
     /// <summary>The names that this server should accept, the main one first.</summary>

@@ -32,6 +32,7 @@ internal sealed class VpnReporter(VpnSettings settings, DataPlaneLocator? dataPl
                     AcceptsUsers = _acceptsUsers,
                     HostError = dataPlane?.Client?.Trouble is { Length: > 0 } trouble ? trouble : FileLimitError,
                     LastCrash = _lastCrash,
+                    RestartError = RestartError,
                     IgnoredSetting = settings.Run is VpnRun.Child ? EngineMemory.Warning : "",
                 };
             }
@@ -61,6 +62,13 @@ internal sealed class VpnReporter(VpnSettings settings, DataPlaneLocator? dataPl
 
     /// <summary>That the engine is running out of file descriptors; empty if it is not.</summary>
     public string FileLimitError
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = "";
+
+    /// <inheritdoc cref="VpnReport.RestartError"/>
+    public string RestartError
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);

@@ -40,6 +40,11 @@ internal static class VpnServices
             .AddSingleton<VpnTemplateService>()
             .AddSingleton<IServedPort, ServedPort>()
             .AddSingleton<ServedConfiguration>();
+        if (settings.Run is VpnRun.Child)
+        {
+            services.AddController(all => DataPlaneLocator.Create<NextStartCheck>(all));
+        }
+
         return settings.Run is VpnRun.Elsewhere ? services : services
             .AddSingleton<IServiceHost>(all => settings.Run is VpnRun.Child
                 ? all.GetRequiredService<DataPlaneLocator>().Client is { } dataPlane

@@ -110,6 +110,15 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, IProgramRu
         return new GeoFolder(site).Attach(_running = engine, configuration);
     }
 
+    /// <summary>The engine that a restart of the node's own child would take. Unlike <see cref="TakeAsync"/>, it keeps nothing.</summary>
+    /// <exception cref="OperatorException">There is none, or it can't be used.</exception>
+    public async Task<Engine> PeekAsync(string file, CancellationToken cancellationToken)
+    {
+        string configuration = UserLists.ReadFile(file);
+        Engine engine = WithoutTrial(await ChooseAsync(settings.EngineOf(configuration), cancellationToken));
+        return new GeoFolder(site).Attach(engine, configuration);
+    }
+
     /// <summary>The service runs by this engine since before the node started.</summary>
     public void Adopt(Engine engine) => _running = engine;
 

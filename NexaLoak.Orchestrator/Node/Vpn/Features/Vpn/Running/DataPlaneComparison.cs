@@ -12,8 +12,6 @@ internal static class DataPlaneComparison
 {
     private const string Program = "test";
 
-    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
-
     /// <summary>Whether only the installed data plane works, so that it should replace the running one.</summary>
     /// <param name="running">The data plane that has the users' connections.</param>
     /// <param name="installed">An empty instance of the one that the next reboot starts.</param>
@@ -37,8 +35,7 @@ internal static class DataPlaneComparison
         string? file = directories.Select(directory => Path.Combine(directory, DataPlaneHost.FileName)).FirstOrDefault(File.Exists);
         if (file is not null && DataPlaneHost.ParseLabel(run.Label) is (_, var engine))
         {
-            // The running engine has the sockets, and a test creates none.
-            ProgramFiles files = EngineNeeds.Of(engine.Test(file), file) with { OwnSockets = [] };
+            ProgramFiles files = EngineNeeds.OfTest(engine.Test(file), file);
             await RequireAsync(engine.Test(file), error => $"cannot run {engine.Name}: {UserLists.HideSecrets(error, file)}", files);
         }
 
@@ -57,23 +54,8 @@ internal static class DataPlaneComparison
     {
         try
         {
-            await dataPlane.StartAsync(Program, command, label: "", files);
-            try
-            {
-                using var timeout = new CancellationTokenSource(TestTimeout);
-                DataPlaneReply end = await dataPlane.WaitForExitAsync(Program, timeout.Token);
-                return end.Pid == 0 ? "it exited during a test."
-                    : end.ExitCode == 0 ? null
-                    : end.LastLine.Split("nexaloak: ", 2)[^1];
-            }
-            finally
-            {
-                await dataPlane.StopAsync(Program);
-            }
-        }
-        catch (OperationCanceledException)
-        {
-            return $"a test did not end within {TestTimeout.TotalSeconds:0} s.";
+            ProgramOutcome outcome = await dataPlane.RunAsync(Program, command, files, CancellationToken.None);
+            return outcome.IsSuccess ? null : outcome.LastLine.Split("nexaloak: ", 2)[^1];
         }
         catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
         {

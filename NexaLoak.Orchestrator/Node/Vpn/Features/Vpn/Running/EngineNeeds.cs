@@ -33,6 +33,9 @@ internal static class EngineNeeds
         IEnumerable<string> At(params string[] keys) => keys.SelectMany(key => paths[key]).Distinct();
     }
 
+    /// <summary>The same for a test of the config. The running engine has the sockets, and a test creates none.</summary>
+    public static ProgramFiles OfTest(IReadOnlyList<string> command, string file) => Of(command, file) with { OwnSockets = [] };
+
     // Only these keys count, because an HTTP path looks like a file too. A header may have any name.
     private static IEnumerable<(string Key, string Path)> PathsIn(JsonNode? node, string key) =>
         node switch
