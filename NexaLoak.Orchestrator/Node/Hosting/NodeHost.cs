@@ -31,7 +31,8 @@ internal static partial class NodeHost
             NodeConfiguration configuration = written.Located(new LocalAddresses());
             await RunAsync(configuration.For(standing), standing, logFormat);
             await LocalRecovery.TakeOverAsync(configuration, standing.TakeoverEpoch);
-        } while (standing.Role != role || standing.WantsRestart);
+        }
+        while (standing.Role != role || standing.WantsRestart);
     }
 
     private static async Task RunAsync(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
@@ -79,11 +80,7 @@ internal static partial class NodeHost
             try
             {
                 ILogger logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(NodeHost).FullName!);
-                DataFolder.Close(
-                    configuration.DataDirectory,
-                    votes ? NodeServices.Storage(configuration).Directory : configuration.RuntimeDirectory,
-                    logger
-                );
+                DataFolder.Close(configuration.DataDirectory, votes ? NodeServices.Storage(configuration).Directory : configuration.RuntimeDirectory, logger);
                 NodeServices.Map(app);
                 if (!votes)
                 {
@@ -118,16 +115,12 @@ internal static partial class NodeHost
         catch (Exception error) when (error is CertificateException or ValidationException)
         {
             throw new OperatorException(
-                $"{configuration.File}, $.tls: {error.Message} Use the files that 'nexaloak node init' created for this node.",
-                error
-            );
+                $"{configuration.File}, $.tls: {error.Message} Use the files that 'nexaloak node init' created for this node.", error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new OperatorException(
-                $"{configuration.DataDirectory} can't be used: {error.Message} Check the directory, its permissions and the disk.",
-                error
-            );
+                $"{configuration.DataDirectory} can't be used: {error.Message} Check the directory, its permissions and the disk.", error);
         }
     }
 
@@ -143,17 +136,13 @@ internal static partial class NodeHost
         {
             throw new OperatorException(
                 $"{error.Message.TrimEnd('.')}. Another program, or another instance of this node, is using the port: "
-                    + $"stop it, or change the port in the configuration.",
-                error
-            );
+                    + $"stop it, or change the port in the configuration.", error);
         }
         catch (System.Net.Sockets.SocketException error)
         {
             throw new OperatorException(
                 $"A listen address cannot be bound: {error.Message}. In the configuration, api.listen and this node's "
-                    + "\"raft\" in members (or raft.listen, if it is set) must be addresses of this machine.",
-                error
-            );
+                    + "\"raft\" in members (or raft.listen, if it is set) must be addresses of this machine.", error);
         }
         catch (OperationCanceledException) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)
         {
@@ -170,17 +159,14 @@ internal static partial class NodeHost
         catch (OperationCanceledException error)
         {
             throw new OperatorException(
-                "The node did not stop in time and was terminated. All acknowledged writes are on disk. Start it again as usual.",
-                error
-            );
+                "The node did not stop in time and was terminated. All acknowledged writes are on disk. Start it again as usual.", error);
         }
     }
 
     private static void ThrowIfFailed(IServiceProvider services)
     {
         Exception? failure = services.GetRequiredService<IRaft>().Status.Failure
-            ?? services
-                .GetServices<IHostedService>()
+            ?? services.GetServices<IHostedService>()
                 .OfType<BackgroundService>()
                 .Select(service => service.ExecuteTask?.Exception)
                 .FirstOrDefault(error => error is not null);
@@ -188,9 +174,7 @@ internal static partial class NodeHost
         {
             string reason = (failure as AggregateException)?.InnerException?.Message ?? failure.Message;
             throw new OperatorException(
-                $"The node stopped after an error: {reason} Fix the cause and restart it. All acknowledged writes are on disk.",
-                failure
-            );
+                $"The node stopped after an error: {reason} Fix the cause and restart it. All acknowledged writes are on disk.", failure);
         }
     }
 

@@ -35,57 +35,30 @@ public sealed class EdgeTests
         var log = new FakeLog();
         log.Send(FleetBuilder.Agree());
         Array.ForEach([1, 2, 3], number => Add(log, number, port, country: number == 2 ? "nl" : "de"));
-        log.Send(
-            new Command
-            {
-                SavePool = new SavePool { Country = "de", Name = "de.vpn.example.com" },
-            }
-        );
+        log.Send(new Command { SavePool = new SavePool { Country = "de", Name = "de.vpn.example.com" } });
 
         await using var scratch = new ScratchFolder();
         using var launcher = new ChildLauncher();
-        using var keeper = new EdgeSupervisor(
-            new EdgeSettings(door, Program, 10_000),
-            scratch.Path,
-            launcher,
-            log.State,
-            TimeProvider.System,
-            NullLogger<EdgeSupervisor>.Instance
-        );
+        using var keeper = new EdgeSupervisor(new EdgeSettings(door, Program, 10_000), scratch.Path, launcher, log.State, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance);
         await keeper.StartAsync(CancellationToken.None);
         string running = "";
-        await Eventually.HoldsAsync(
-            async () => await AsksAsync("vpn.example.com") && (running = await PidAsync()).Length > 0,
-            "somebody gets through"
-        );
+        await Eventually.HoldsAsync(async () => await AsksAsync("vpn.example.com") && (running = await PidAsync()).Length > 0, "somebody gets through");
 
         // The supervisor sends one command at a time, and the names last.
         string showNames = $"show map {Path.Combine(scratch.Path, "countries.map")}";
         await Eventually.ReadsAsync(
             () => keeper.AskAsync(showNames, CancellationToken.None),
             names => names.Contains("de.vpn.example.com", StringComparison.Ordinal),
-            "HAProxy has the whole table"
-        );
+            "HAProxy has the whole table");
 
         Assert.That(await ReachedAsync("de.vpn.example.com"), Is.EquivalentTo(["n1", "n3"]));
         Assert.That(await ReachedAsync("vpn.example.com"), Is.EquivalentTo(["n1", "n2", "n3"]));
 
         log.Send(new Command { DrainNode = new DrainNode { Name = "n3" } });
-        log.Send(
-            new Command
-            {
-                SavePool = new SavePool { Country = "nl", Name = "nl.vpn.example.com" },
-            }
-        );
-        await Eventually.HoldsAsync(
-            async () => (await ReachedAsync("nl.vpn.example.com")).SequenceEqual(["n2"]),
-            "a country that is new has its name"
-        );
+        log.Send(new Command { SavePool = new SavePool { Country = "nl", Name = "nl.vpn.example.com" } });
+        await Eventually.HoldsAsync(async () => (await ReachedAsync("nl.vpn.example.com")).SequenceEqual(["n2"]), "a country that is new has its name");
         Assert.That(await ReachedAsync("de.vpn.example.com"), Is.EquivalentTo(["n1"]));
-        Assert.That(
-            EdgeUse.Read(await keeper.AskAsync("show stat", CancellationToken.None), log.State.View.Fleet).Select(use => use.Server),
-            Is.EqualTo(["n1", "n2"])
-        );
+        Assert.That(EdgeUse.Read(await keeper.AskAsync("show stat", CancellationToken.None), log.State.View.Fleet).Select(use => use.Server), Is.EqualTo(["n1", "n2"]));
         Assert.That(await PidAsync(), Is.EqualTo(running));
         await keeper.StopAsync(CancellationToken.None);
         Assert.That(Directory.Exists($"/proc/{running.Split(' ')[0]}"), Is.False, "it ends with the node");
@@ -123,12 +96,7 @@ public sealed class EdgeTests
         var log = new FakeLog();
         log.Send(FleetBuilder.Agree());
         Array.ForEach([1, 2, 3], number => Add(log, number, port, country: number == 2 ? "nl" : "de"));
-        log.Send(
-            new Command
-            {
-                SavePool = new SavePool { Country = "de", Name = "de.vpn.example.com" },
-            }
-        );
+        log.Send(new Command { SavePool = new SavePool { Country = "de", Name = "de.vpn.example.com" } });
         await using var scratch = new ScratchFolder();
         await using var dataPlane = new LocalDataPlane();
         using var launcher = new ChildLauncher();
@@ -152,8 +120,7 @@ public sealed class EdgeTests
         Assert.That(await RunNodeAsync(settings, log.State, first.Follow(log.State.View.Fleet)), Is.EqualTo(pid));
         Assert.That(
             await RunNodeAsync(settings with { MostPerClient = 5 }, log.State, EdgeTable.Empty.Follow(log.State.View.Fleet)),
-            Is.Not.EqualTo(pid)
-        );
+            Is.Not.EqualTo(pid));
 
         EdgeSupervisor Supervisor(EdgeSettings edge, FleetState state, FakeRaft? raft = null) =>
             new(edge, scratch.Path, launcher, state, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance, dataPlane.Client, raft);
@@ -173,8 +140,7 @@ public sealed class EdgeTests
             {
                 EdgeTable? table = EdgeTableReader.Parse(
                     await slot.AskAsync(socket, "show servers state", CancellationToken.None),
-                    await slot.AskAsync(socket, $"show map {Path.Combine(scratch.Path, "countries.map")}", CancellationToken.None)
-                );
+                    await slot.AskAsync(socket, $"show map {Path.Combine(scratch.Path, "countries.map")}", CancellationToken.None));
                 return table is not null && table.Places.SequenceEqual(expected.Places) && table.Names.SequenceEqual(expected.Names);
             }
             catch (Exception error) when (error is SocketException or IOException)
@@ -199,14 +165,7 @@ public sealed class EdgeTests
         Add(log, 1, port, "de");
         await using var scratch = new ScratchFolder();
         using var launcher = new ChildLauncher();
-        using var proxy = new EdgeSupervisor(
-            settings,
-            scratch.Path,
-            launcher,
-            log.State,
-            TimeProvider.System,
-            NullLogger<EdgeSupervisor>.Instance
-        );
+        using var proxy = new EdgeSupervisor(settings, scratch.Path, launcher, log.State, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance);
         await proxy.StartAsync(CancellationToken.None);
         await Eventually.HoldsAsync(async () => await ConnectAsync(1) == 1, "the proxy forwards");
 
@@ -238,22 +197,14 @@ public sealed class EdgeTests
         await using var scratch = new ScratchFolder();
         using var launcher = new ChildLauncher();
         using var proxy = new EdgeSupervisor(
-            settings,
-            scratch.Path,
-            launcher,
-            log.State,
-            TimeProvider.System,
-            NullLogger<EdgeSupervisor>.Instance
-        );
+            settings, scratch.Path, launcher, log.State, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance);
         var check = new EntryCheck(proxy, log.State);
         Assert.That((await check.RunAsync(default)).Stage, Is.EqualTo(CheckStage.Engine));
         await proxy.StartAsync(CancellationToken.None);
         await Eventually.HoldsAsync(
-            async () =>
-                (await check.RunAsync(default)).Stage == CheckStage.None
+            async () => (await check.RunAsync(default)).Stage == CheckStage.None
                 && EdgeUse.Read(await proxy.AskAsync("show stat", default), log.State.View.Fleet).Count(use => use.State == "UP") == 2,
-            "HAProxy has both exits"
-        );
+            "HAProxy has both exits");
 
         string first = (await ReachedAsync()).Distinct().Single();
         exits[first].Dispose();
@@ -285,13 +236,7 @@ public sealed class EdgeTests
         var settings = new EdgeSettings(new IPEndPoint(IPAddress.Loopback, 1), Program, 1);
         using var launcher = new ChildLauncher();
         using var proxy = new EdgeSupervisor(
-            settings,
-            "",
-            launcher,
-            new FleetState(),
-            TimeProvider.System,
-            NullLogger<EdgeSupervisor>.Instance
-        )
+            settings, "", launcher, new FleetState(), TimeProvider.System, NullLogger<EdgeSupervisor>.Instance)
         {
             Refusal = EdgeSettings.NotOnExit("n4"),
         };
@@ -312,16 +257,8 @@ public sealed class EdgeTests
         EdgeTable second = first.Follow(log.State.View.Fleet);
 
         Assert.That(first.CommandsTo(second, "map"), Is.EqualTo(["set server all/place1 state maint"]));
-        log.Send(
-            new Command
-            {
-                DrainNode = new DrainNode { Name = "n1", IsOver = true },
-            }
-        );
-        Assert.That(
-            second.CommandsTo(second.Follow(log.State.View.Fleet), "map"),
-            Is.EqualTo(["set server all/place1 addr 10.0.0.1 port 443", "set server all/place1 state ready"])
-        );
+        log.Send(new Command { DrainNode = new DrainNode { Name = "n1", IsOver = true } });
+        Assert.That(second.CommandsTo(second.Follow(log.State.View.Fleet), "map"), Is.EqualTo(["set server all/place1 addr 10.0.0.1 port 443", "set server all/place1 state ready"]));
     }
 
     private static async Task HandshakeAsync(IPEndPoint door, string name)
@@ -341,19 +278,7 @@ public sealed class EdgeTests
 
     private static void Add(FakeLog log, int number, int port, string country)
     {
-        log.Send(
-            new Command
-            {
-                RegisterNode = new RegisterNode
-                {
-                    Name = $"n{number}",
-                    Address = $"127.0.3.{number}",
-                    ServicePort = (uint)port,
-                    ApiAddress = "127.0.0.1:1",
-                },
-            },
-            (ulong)number
-        );
+        log.Send(new Command { RegisterNode = new RegisterNode { Name = $"n{number}", Address = $"127.0.3.{number}", ServicePort = (uint)port, ApiAddress = "127.0.0.1:1" } }, (ulong)number);
         log.Send(new Command { DescribeNode = new DescribeNode { Country = country } }, (ulong)number);
         log.Send(FleetBuilder.Judge(number, NodeHealth.Healthy, ControlState.Reachable));
     }

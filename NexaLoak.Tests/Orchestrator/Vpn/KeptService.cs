@@ -36,15 +36,8 @@ internal sealed class KeptService : IAsyncDisposable
         var configurator = new VpnConfigurator(settings, site, _launcher, shelf, certificate, Time);
         var trial = new ConfigurationTrial(site, Host, _service, Time);
         var users = new RunningUsers(
-            settings,
-            site,
-            Host,
-            _service,
-            sessions,
-            new(sessions, Time, NullLogger<EngineLoad>.Instance),
-            Time,
-            NullLogger<RunningUsers>.Instance
-        );
+            settings, site, Host, _service, sessions, new(sessions, Time, NullLogger<EngineLoad>.Instance), Time,
+            NullLogger<RunningUsers>.Instance);
         _documents = new VpnConfigController(
             site,
             new(site, configurator, certificate, Host, _service, trial, users, Reporter, clock ?? Time, NullLogger<ConfigApplier>.Instance),
@@ -59,8 +52,7 @@ internal sealed class KeptService : IAsyncDisposable
             raft,
             log.State,
             clock ?? Time,
-            NullLogger<VpnConfigController>.Instance
-        );
+            NullLogger<VpnConfigController>.Instance);
     }
 
     public FakeHost Host { get; }

@@ -42,9 +42,7 @@ internal static class EdgeConfiguration
 
         // It keeps its user: the kernel ends a child together with this process only while that stays the same.
         var text = new StringBuilder();
-        text.Append(
-            CultureInfo.InvariantCulture,
-            $$"""
+        text.Append(CultureInfo.InvariantCulture, $$"""
             global
               stats socket {{socket}} mode 660 level admin
 
@@ -70,8 +68,7 @@ internal static class EdgeConfiguration
               tcp-request content sc-inc-gpc0(0)
               {{route}}
 
-            """
-        );
+            """);
         Append(text, Everywhere, PlacesEverywhere, fall);
         for (int country = 0; country < (settings.IsEntry ? 0 : Countries); country++)
         {
@@ -81,9 +78,7 @@ internal static class EdgeConfiguration
         return text.ToString();
     }
 
-    private static void Append(StringBuilder text, string backend, int places, int fall) =>
-        text.Append(
-            CultureInfo.InvariantCulture,
-            $"\nbackend {backend}\n  server-template place 1-{places} 127.0.0.1:1 check inter 1s fall {fall} rise 1 disabled\n"
-        );
+    private static void Append(StringBuilder text, string backend, int places, int fall) => text.Append(
+        CultureInfo.InvariantCulture,
+        $"\nbackend {backend}\n  server-template place 1-{places} 127.0.0.1:1 check inter 1s fall {fall} rise 1 disabled\n");
 }

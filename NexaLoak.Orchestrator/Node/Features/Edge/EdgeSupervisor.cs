@@ -133,8 +133,7 @@ internal sealed partial class EdgeSupervisor(
         {
             return EdgeTableReader.Parse(
                 await AskAsync("show servers state", either.Token),
-                settings.IsEntry ? "" : await AskAsync($"show map {_map}", either.Token)
-            );
+                settings.IsEntry ? "" : await AskAsync($"show map {_map}", either.Token));
         }
         catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
         {

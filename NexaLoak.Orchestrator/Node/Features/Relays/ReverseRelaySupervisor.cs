@@ -17,16 +17,9 @@ namespace NexaLoak.Orchestrator.Features.Relays;
 /// <param name="logger">Takes what an operator may want to know.</param>
 /// <param name="dataPlane">Runs the program instead, if there is one.</param>
 internal sealed class ReverseRelaySupervisor(
-    string folder,
-    IVpnEngine engine,
-    ChildLauncher launcher,
-    RelayReporter reporter,
-    IRaft raft,
-    FleetState state,
-    TimeProvider time,
-    ILogger<ReverseRelaySupervisor> logger,
-    DataPlaneClient? dataPlane = null
-) : Controller(time, logger)
+    string folder, IVpnEngine engine, ChildLauncher launcher, RelayReporter reporter, IRaft raft, FleetState state,
+    TimeProvider time, ILogger<ReverseRelaySupervisor> logger, DataPlaneClient? dataPlane = null)
+    : Controller(time, logger)
 {
     private static readonly TimeSpan HealthInterval = TimeSpan.FromSeconds(5);
 
@@ -50,8 +43,7 @@ internal sealed class ReverseRelaySupervisor(
         FleetNode? self = fleet.NodeByRaftId(raft.Id.Value);
         Relay[] wanted =
         [
-            .. fleet
-                .Relays.Relays.Values.Where(relay => relay.IsReverse && (relay.Entry == self?.Name || relay.Exit == self?.Name))
+            .. fleet.Relays.Relays.Values.Where(relay => relay.IsReverse && (relay.Entry == self?.Name || relay.Exit == self?.Name))
                 .Select(Essence),
         ];
         await EndAsync([.. _ends.Keys.Where(known => _ends[known].Run.IsCompleted || !wanted.Any(relay => IsSame(relay, known)))]);

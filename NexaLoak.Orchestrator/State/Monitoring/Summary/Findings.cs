@@ -31,8 +31,7 @@ internal static class Findings
         // Unreadable secrets cause most other findings, whose own remedies would not help. Suspended DNS is only ever an effect.
         return
         [
-            .. FullDisks
-                .Explain(fleet, view, [.. Trouble(view), .. VpnFindings.Of(fleet, view), .. AddressFindings.WithHint(fleet, found)])
+            .. FullDisks.Explain(fleet, view, [.. Trouble(view), .. VpnFindings.Of(fleet, view), .. AddressFindings.WithHint(fleet, found)])
                 .OrderByDescending(finding => (finding.Level, finding.Problem.Code == "secrets_unreadable"))
                 .ThenBy(finding => finding.Problem.Code == "dns_suspended"),
         ];
@@ -50,13 +49,8 @@ internal static class Findings
                 ? Message.Of("paths_untested", $"{serving:serving} of {exits.Length:total} servers serve, but no client path is tested")
                 : Message.Of("all_well", $"All well: {serving:serving} of {exits.Length:total} servers serve");
             Message headline = Message.Join("; ", Message.Join(", ", well, Entries(servers)), Drained(servers), FewVoters(view, exits));
-            return new Verdict(
-                VerdictLevel.Well,
-                headline,
-                since,
-                Message.Of("no_operation", $"No operation is in progress."),
-                Wait.NothingToDo
-            );
+            return new Verdict(VerdictLevel.Well, headline, since,
+                Message.Of("no_operation", $"No operation is in progress."), Wait.NothingToDo);
         }
 
         List<Verdict> gravest = [.. findings.TakeWhile(finding => finding.Level == findings[0].Level)];
@@ -66,59 +60,39 @@ internal static class Findings
             Message.Join("; ", gravest.Take(2).Select(finding => finding.Problem).Append(more)),
             findings[0].SinceUnixMs,
             Message.Join(" ", findings.Select(finding => finding.Action).DistinctBy(action => action.Text)),
-            Message.Join(" ", gravest.Select(finding => finding.Remedy).DistinctBy(remedy => remedy.Text))
-        );
+            Message.Join(" ", gravest.Select(finding => finding.Remedy).DistinctBy(remedy => remedy.Text)));
     }
 
     /// <summary>What there is to say beyond the servers' own troubles, in a fleet with a leader.</summary>
     public static IEnumerable<Verdict> Beside(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers) =>
-        [
-            .. DomainFindings.Of(fleet, view, servers),
-            .. BanFindings.Of(fleet, view.NowUnixMs),
-            .. RelayFindings.Of(fleet, view.NowUnixMs),
-            .. MachineFindings.Of(fleet, view),
-            .. MembershipFindings.Of(fleet, view),
-            .. UpgradeFindings.Of(fleet, view.NowUnixMs),
-            .. MeshReview.Of(fleet),
-            .. OldVersions(fleet, view),
-            .. ControllerFindings.Of(fleet, view),
-            .. ContainmentReview.Findings(fleet, view),
-            .. VpnFindings.UsersWithoutLink(view),
+    [
+        .. DomainFindings.Of(fleet, view, servers), .. BanFindings.Of(fleet, view.NowUnixMs), .. RelayFindings.Of(fleet, view.NowUnixMs), .. MachineFindings.Of(fleet, view), .. MembershipFindings.Of(fleet, view), .. UpgradeFindings.Of(fleet, view.NowUnixMs),
+        .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
+        .. ContainmentReview.Findings(fleet, view),
+        .. VpnFindings.UsersWithoutLink(view),
             .. VpnFindings.BrokenPanelLinks(view),
-            .. view.PathFindings,
-            .. StallsOrBlockedPath(fleet, view),
-            .. SecretFindings.Of(fleet, view),
-            .. UserLossFindings.Of(fleet, view.NowUnixMs),
-            .. InterferenceFindings.Of(fleet, view.NowUnixMs),
-            .. ObserverFindings.Of(fleet, view.NowUnixMs),
-            .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
-            .. PortFindings.Of(fleet, view.NowUnixMs),
-            .. AddressFindings.Of(fleet, view.NowUnixMs),
-            .. CheckFindings.Of(fleet, view.NowUnixMs, servers),
-            .. CostFindings.Of(fleet, view),
+        .. view.PathFindings,
+        .. StallsOrBlockedPath(fleet, view),
+        .. SecretFindings.Of(fleet, view),
+        .. UserLossFindings.Of(fleet, view.NowUnixMs),
+        .. InterferenceFindings.Of(fleet, view.NowUnixMs),
+        .. ObserverFindings.Of(fleet, view.NowUnixMs),
+        .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
+        .. PortFindings.Of(fleet, view.NowUnixMs),
+        .. AddressFindings.Of(fleet, view.NowUnixMs),
+        .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),
             .. Overload.Findings(fleet, view.NowUnixMs),
-            .. VpnRolloutFindings.Of(fleet, view),
-            .. RealityKeyFindings.Of(fleet),
-            .. ClockFindings.Of(fleet),
-            .. TrafficFindings.Of(fleet, view.NowUnixMs),
-            .. WebhookFindings.Of(fleet),
-            .. RecoveryFileFindings.Of(fleet),
-        ];
+        .. VpnRolloutFindings.Of(fleet, view), .. RealityKeyFindings.Of(fleet),
+        .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
+        .. RecoveryFileFindings.Of(fleet),
+    ];
 
     /// <summary>What the asked node complains about.</summary>
-    public static IEnumerable<Verdict> Trouble(NodeView view) =>
-        view.Trouble.Length == 0
-            ? []
-            :
-            [
-                new Verdict(
-                    VerdictLevel.NeedsYou,
-                    Message.Of("server_error", $"{view.Name:server} reports an error"),
-                    0,
-                    Words.Sentence(view.Trouble),
-                    Message.Of("fix_server_error", $"Fix the error on {view.Name:server}.")
-                ),
-            ];
+    public static IEnumerable<Verdict> Trouble(NodeView view) => view.Trouble.Length == 0
+        ? []
+        : [new Verdict(VerdictLevel.NeedsYou,
+            Message.Of("server_error", $"{view.Name:server} reports an error"), 0, Words.Sentence(view.Trouble),
+            Message.Of("fix_server_error", $"Fix the error on {view.Name:server}."))];
 
     // A freeze moves users to the reserves too, and the remedies for a blocked name or port would not help them.
     private static Verdict[] StallsOrBlockedPath(FleetData fleet, NodeView view) =>
@@ -132,18 +106,15 @@ internal static class Findings
     private static Message Drained(ImmutableArray<ServerSummary> servers)
     {
         List<ServerSummary> drained = [.. servers.Where(server => server.State == ServerState.Drained)];
-        return drained.Count == 0
-            ? ""
-            : Message.Of("servers_drained", $"{ServerFindings.Names(drained):servers} {ServerFindings.Are(drained)} drained");
+        return drained.Count == 0 ? "" :
+            Message.Of("servers_drained", $"{ServerFindings.Names(drained):servers} {ServerFindings.Are(drained)} drained");
     }
 
     // Admitted servers get their votes only after a while, and until then the fleet does not survive the loss of a voter.
     private static Message FewVoters(NodeView view, ImmutableArray<ServerSummary> servers) =>
         view.Members.Count is 1 or 2 && servers.Length > view.Members.Count + (view.HasStandby ? 1 : 0)
-            ? Message.Of(
-                "few_voters",
-                $"only {Message.List([.. view.Members.Values]):servers} {(view.Members.Count == 1 ? "votes" : "vote")}"
-            )
+            ? Message.Of("few_voters",
+                $"only {Message.List([.. view.Members.Values]):servers} {(view.Members.Count == 1 ? "votes" : "vote")}")
             : "";
 
     private static Verdict WithoutLeader(NodeView view)
@@ -155,11 +126,9 @@ internal static class Findings
                 view.StartOf(ObservedWaits.CatchingUp),
                 Message.Of("status_outdated", $"Its status is out of date until then."),
                 CatchUpMs,
-                Message.Of(
-                    "check_replica",
-                    $"Run 'nexaloak doctor' on {view.Name:server} to test its disk and its connections, and start any voter that is down."
-                )
-            ).At(view.NowUnixMs);
+                Message.Of("check_replica",
+                    $"Run 'nexaloak doctor' on {view.Name:server} to test its disk and its connections, and start any voter that is down."))
+                .At(view.NowUnixMs);
         }
 
         int count = view.Members.Count;
@@ -169,23 +138,16 @@ internal static class Findings
             Math.Max(view.LeaderHeardUnixMs, view.StartedUnixMs),
             Message.Of("electing", $"The voters are electing one."),
             PatienceMs,
-            Message.Of(
-                "restore_majority",
+            Message.Of("restore_majority",
                 $"See the status on {Message.List(others):servers}. If there is a leader, repair the network of {view.Name:server}. "
-                    + $"Otherwise, check that nexaloak is running on the voters, and that they can reach each other: "
-                    + $"{count / 2 + 1:needed} of {count:voters} are needed."
-            )
-        )
+                + $"Otherwise, check that nexaloak is running on the voters, and that they can reach each other: "
+                + $"{count / 2 + 1:needed} of {count:voters} are needed."))
         {
-            OverdueProblem = Message.Of(
-                "no_majority",
-                $"No leader: {view.Name:server} cannot reach a majority of the {count:voters} voters"
-            ),
-            OverdueAction = Message.Of(
-                "no_changes_without_leader",
+            OverdueProblem =
+                Message.Of("no_majority", $"No leader: {view.Name:server} cannot reach a majority of the {count:voters} voters"),
+            OverdueAction = Message.Of("no_changes_without_leader",
                 $"{view.Name:server} accepts no changes. If the other voters have a majority, they still manage the fleet and its DNS. "
-                    + $"Running servers keep serving."
-            ),
+                + $"Running servers keep serving."),
         }.At(view.NowUnixMs);
     }
 
@@ -200,26 +162,19 @@ internal static class Findings
 
         List<string> old =
         [
-            .. fleet
-                .Nodes.Values.Where(node =>
-                    fleet.Server(node).IsConnected
-                    && fleet.Membership.Votes(node)
-                    && view.NowUnixMs - node.ControlSinceUnixMs > PatienceMs
-                    && !wanted.IsSubsetOf(view.Announcements.ByNode.GetValueOrDefault(node.RaftId, []))
-                )
-                .Select(node => node.Name),
+            .. fleet.Nodes.Values.Where(node => fleet.Server(node).IsConnected
+                && fleet.Membership.Votes(node)
+                && view.NowUnixMs - node.ControlSinceUnixMs > PatienceMs
+                && !wanted.IsSubsetOf(view.Announcements.ByNode.GetValueOrDefault(node.RaftId, []))).Select(node => node.Name),
         ];
-        return old.Count == 0
-            ? []
-            :
-            [
-                new Verdict(
-                    VerdictLevel.NeedsYou,
-                    Message.Of("older_version", $"{Message.List(old):servers} {(old.Count == 1 ? "runs" : "run")} an older version"),
-                    0,
-                    Message.Of("features_wait_for_servers", $"New features stay off until all servers support them."),
-                    Message.Of("update_servers", $"Update nexaloak on {Message.List(old):servers}.")
-                ),
-            ];
+        return old.Count == 0 ? [] :
+        [
+            new Verdict(
+                VerdictLevel.NeedsYou,
+                Message.Of("older_version", $"{Message.List(old):servers} {(old.Count == 1 ? "runs" : "run")} an older version"),
+                0,
+                Message.Of("features_wait_for_servers", $"New features stay off until all servers support them."),
+                Message.Of("update_servers", $"Update nexaloak on {Message.List(old):servers}.")),
+        ];
     }
 }

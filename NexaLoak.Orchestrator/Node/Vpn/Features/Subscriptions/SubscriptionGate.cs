@@ -20,16 +20,9 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// connections go, byte for byte, to the fallback in the operator's config.
 /// </summary>
 internal sealed partial class SubscriptionGate(
-    VpnSite site,
-    IServiceHost host,
-    ISubscriptions subscriptions,
-    INetworks networks,
-    FleetState state,
-    FloodGuard floods,
-    TimeProvider time,
-    ILogger<SubscriptionGate> logger,
-    DataPlaneLocator? dataPlane = null
-) : Controller(time, logger)
+    VpnSite site, IServiceHost host, ISubscriptions subscriptions, INetworks networks, FleetState state, FloodGuard floods,
+    TimeProvider time, ILogger<SubscriptionGate> logger, DataPlaneLocator? dataPlane = null)
+    : Controller(time, logger)
 {
     private const int LongestHead = 8 << 10;
     private const int Waiting = 2_048;
@@ -39,18 +32,13 @@ internal sealed partial class SubscriptionGate(
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     // To an app that knows its way, while no voter can be asked.
-    private static readonly Subscription Later = new("text/plain", new Dictionary<string, string> { ["retry-after"] = "60" }, "")
-    {
-        Status = StatusCodes.Status503ServiceUnavailable,
-    };
+    private static readonly Subscription Later = new("text/plain", new Dictionary<string, string> { ["retry-after"] = "60" }, "") { Status = StatusCodes.Status503ServiceUnavailable };
 
     private static readonly Subscription TooOften = Later with { Status = StatusCodes.Status429TooManyRequests };
 
     // The node's site has a decoy of its own.
-    private static readonly Subscription NotFound = new("text/plain", new Dictionary<string, string>(), "")
-    {
-        Status = StatusCodes.Status404NotFound,
-    };
+    private static readonly Subscription NotFound =
+        new("text/plain", new Dictionary<string, string>(), "") { Status = StatusCodes.Status404NotFound };
 
     private (DateTime ReadAt, IReadOnlyList<Decoy> All) _decoys = (default, []);
     private Socket? _listener;
@@ -131,10 +119,7 @@ internal sealed partial class SubscriptionGate(
                 (line, start) = (first with { Bytes = first.Bytes.ToArray() }, first.Bytes.Length);
             }
 
-            request =
-                read == 0 ? null
-                : line is null ? request
-                : SubscriptionRequest.Read(head.AsSpan(start..length));
+            request = read == 0 ? null : line is null ? request : SubscriptionRequest.Read(head.AsSpan(start..length));
         }
 
         // A connection that was kept alive has ended or stayed idle.
@@ -185,16 +170,12 @@ internal sealed partial class SubscriptionGate(
         // The limit is per token, because thousands of users may share the address of a carrier NAT.
         if (floods.Look($"user {query.Token}", AsksPerSecond, AsksAtOnce) is { IsWelcome: false } flood)
         {
-            return TooOften with
-            {
-                Headers = new Dictionary<string, string> { ["retry-after"] = flood.Seconds.ToString(CultureInfo.InvariantCulture) },
-            };
+            return TooOften with { Headers = new Dictionary<string, string> { ["retry-after"] = flood.Seconds.ToString(CultureInfo.InvariantCulture) } };
         }
 
         try
         {
-            IPAddress? source =
-                line.IsFromSite && IPAddress.TryParse(request.ForwardedFor, out IPAddress? told) ? told : line.Source?.Address;
+            IPAddress? source = line.IsFromSite && IPAddress.TryParse(request.ForwardedFor, out IPAddress? told) ? told : line.Source?.Address;
             (string network, string country) = source is null || IsOwn(source) ? ("", "") : networks.Find(source);
             bool mayNeedIpv6 = source is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } || IsOwn(source);
             query = query with { Network = network, Country = country, MayNeedIpv6 = mayNeedIpv6 };
@@ -220,20 +201,14 @@ internal sealed partial class SubscriptionGate(
         byte[] body = Encoding.UTF8.GetBytes(answer.Body);
         var head = new StringBuilder();
         head.Append(CultureInfo.InvariantCulture, $"HTTP/1.1 {answer.Status} {ReasonPhrases.GetReasonPhrase(answer.Status)}\r\n");
-        head.Append(
-            CultureInfo.InvariantCulture,
-            $"date: {Time.GetUtcNow():R}\r\ncontent-type: {answer.ContentType}\r\ncontent-length: {body.Length}\r\n"
-        );
+        head.Append(CultureInfo.InvariantCulture, $"date: {Time.GetUtcNow():R}\r\ncontent-type: {answer.ContentType}\r\ncontent-length: {body.Length}\r\n");
         head.Append(request.KeepsAlive ? "" : "connection: close\r\n");
         foreach ((string name, string value) in answer.Headers)
         {
             head.Append(CultureInfo.InvariantCulture, $"{name}: {value}\r\n");
         }
 
-        await visitor.SendAsync(
-            (byte[])[.. Encoding.ASCII.GetBytes(head.Append("\r\n").ToString()), .. request.IsHead ? [] : body],
-            cancellationToken
-        );
+        await visitor.SendAsync((byte[])[.. Encoding.ASCII.GetBytes(head.Append("\r\n").ToString()), .. request.IsHead ? [] : body], cancellationToken);
         if (!request.KeepsAlive)
         {
             visitor.Shutdown(SocketShutdown.Send);
@@ -255,9 +230,9 @@ internal sealed partial class SubscriptionGate(
     private static async Task CopyAsync(Socket from, Socket to, CancellationToken cancellationToken)
     {
         byte[] piece = new byte[LongestHead];
-        for (int read; (read = await from.ReceiveAsync(piece, cancellationToken)) > 0; )
+        for (int read; (read = await from.ReceiveAsync(piece, cancellationToken)) > 0;)
         {
-            for (int sent = 0; sent < read; )
+            for (int sent = 0; sent < read;)
             {
                 sent += await to.SendAsync(piece.AsMemory(sent, read - sent), cancellationToken);
             }
@@ -276,8 +251,7 @@ internal sealed partial class SubscriptionGate(
             _decoys = decoys = (changed, GateFallback.Read(UserLists.Read(UserLists.ReadFile(host.File))));
         }
 
-        return decoys.All.FirstOrDefault(decoy => decoy.Port == port?.ToString(CultureInfo.InvariantCulture))
-            ?? (decoys.All.Count > 0 ? decoys.All[0] : null);
+        return decoys.All.FirstOrDefault(decoy => decoy.Port == port?.ToString(CultureInfo.InvariantCulture)) ?? (decoys.All.Count > 0 ? decoys.All[0] : null);
     }
 
     [LoggerMessage(LogLevel.Warning, "A subscription could not be served: {Reason}")]

@@ -108,8 +108,7 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     }
 
     // What the service has to be started again for.
-    private string Core(EngineConfiguration configuration) =>
-        site.UsersSocket.Length > 0 ? configuration.WithoutUsers : Hash(configuration);
+    private string Core(EngineConfiguration configuration) => site.UsersSocket.Length > 0 ? configuration.WithoutUsers : Hash(configuration);
 
     private static EngineConfiguration? Read(string file) => File.Exists(file) ? EngineConfiguration.In(file) : null;
 
