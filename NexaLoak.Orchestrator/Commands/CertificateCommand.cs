@@ -1,4 +1,5 @@
 using System.CommandLine;
+using NexaLoak.Orchestrator.Commands.Certificates;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Certificates;
@@ -53,12 +54,14 @@ internal static class CertificateCommand
         {
             get,
             stop,
+            CertificateFileCommands.BuildImport(),
+            CertificateFileCommands.BuildFollow(),
             LocalNode.Config,
             LocalNode.Json,
         };
         command.WithExamples("nexaloak dns certificate");
         command.Calls(() => CertificateOperations.Get, _ => new EmptyRequest());
-        return command.WithDefaultVerb("nexaloak dns certificate show", "Show its names, and when it expires.");
+        return command.WithDefaultVerb("nexaloak dns certificate show", "Show each served certificate, and when it expires.");
     }
 
     private static async Task<int> GetAsync(ParseResult arguments, CancellationToken cancellationToken)

@@ -40,6 +40,20 @@ copy() {
     fi
 }
 
+# locate PATH: prints where this machine has a file of the panel, unless only the panel's container has it.
+locate() {
+    local inside outside longest="" found="$1"
+    if [ "$manager" = docker ]; then
+        found=""
+        while IFS=$'\t' read -r inside outside; do
+            if [[ -n "$inside" && "$1/" = "${inside%/}/"* && ${#inside} -gt ${#longest} ]]; then
+                longest="$inside" found="${outside%/}${1#"${inside%/}"}"
+            fi
+        done < <(docker inspect --format '{{range .Mounts}}{{printf "%s\t%s\n" .Destination .Source}}{{end}}' "$name")
+    fi
+    [ ! -f "$found" ] || echo "$found"
+}
+
 # send READY PATH: prints READY, and then a line "size N" and the content, for the file and for its write-ahead log.
 # A database is copied again if the panel has written to it meanwhile.
 send() {

@@ -8,4 +8,7 @@ internal interface IPanelFiles
 
     /// <summary>Copies a file to this machine, with any write-ahead log beside it. A missing file becomes an empty one.</summary>
     Task CopyAsync(string path, string target, CancellationToken cancellationToken);
+
+    /// <summary>The path of a file on the server itself; <c>null</c> if only the panel's container has it.</summary>
+    Task<string?> LocateAsync(string path, CancellationToken cancellationToken);
 }

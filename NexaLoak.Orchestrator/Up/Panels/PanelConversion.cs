@@ -19,6 +19,9 @@ namespace NexaLoak.Orchestrator.Up.Panels;
 /// <param name="VpnPort">The port by which servers test each other.</param>
 internal sealed record PanelConversion(string Config, string? FleetKey, string[] GeoFiles, int VpnPort)
 {
+    /// <summary>The files on the server that renew the config's certificates.</summary>
+    public IReadOnlyCollection<(string Chain, string Key)> FollowedFiles { get; private init; } = [];
+
     /// <summary>Converts the snapshot's setup in place.</summary>
     /// <exception cref="OperatorException">The result is no valid VPN config.</exception>
     public static async Task<PanelConversion> RunAsync(
@@ -38,12 +41,13 @@ internal sealed record PanelConversion(string Config, string? FleetKey, string[]
             );
         }
 
+        var certificates = new PanelCertificates(setup, panel, request.Domain, obstacles);
         try
         {
             ServerSettings.Adapt(setup, snapshot.Users.Select(user => user.Record.Name));
             PanelPorts.AddEndpoints(setup, [request.Domain, .. server.AllAddresses.Select(address => $"{address}")]);
             PanelPorts.AddSubscriptions(setup, server);
-            await PanelCertificates.ReplaceAsync(setup, panel, request.Domain, obstacles, cancellationToken);
+            await certificates.ReplaceAsync(cancellationToken);
         }
         catch (Exception error) when (PanelLinks.IsMalformed(error))
         {
@@ -73,7 +77,7 @@ internal sealed record PanelConversion(string Config, string? FleetKey, string[]
         string? key = UseFleetKey(setup);
         string config = setup.Config.ToJsonString(ReadableJson.Options);
         OperatorDocument.ParseNew(new SealedText(config).Text, "The panel's Xray config");
-        return new PanelConversion(config, key, geoFiles, request.VpnPort ?? ports[0]);
+        return new PanelConversion(config, key, geoFiles, request.VpnPort ?? ports[0]) { FollowedFiles = certificates.Followed };
     }
 
     /// <summary>What the fleet will offer with it.</summary>

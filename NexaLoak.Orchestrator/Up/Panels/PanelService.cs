@@ -49,6 +49,12 @@ internal sealed record PanelService(ServerConnection Server, string Description)
         await sender.FinishAsync([], cancellationToken);
     }
 
+    public async Task<string?> LocateAsync(string path, CancellationToken cancellationToken) =>
+        (await Server.RunAsync($"find {path}", Script("locate", path), input: null, cancellationToken)).Trim().Split('\n')[^1]
+            is ['/', ..] found
+            ? found
+            : null;
+
     /// <summary>Keeps the node's engine stopped, and the panel running.</summary>
     public Task GiveBackAsync(string node, CancellationToken cancellationToken) =>
         Server.RunAsync($"start {Kind}", Script("give_back", node), input: null, cancellationToken);

@@ -27,6 +27,10 @@ internal sealed partial class PanelWorkspace(IPanelFiles files, string directory
         return new FileInfo(copy).Length > 0 ? copy : null;
     }
 
+    /// <inheritdoc cref="IPanelFiles.LocateAsync"/>
+    public Task<string?> LocateAsync(string path, CancellationToken cancellationToken) =>
+        files.LocateAsync(Path.GetFullPath(Path.Combine("/", Variable("PWD", "/"), path)), cancellationToken);
+
     /// <summary>The text of a file of the panel; empty if it is missing.</summary>
     public async Task<string> ReadAsync(string path, CancellationToken cancellationToken) =>
         await CopyAsync(path, "text", cancellationToken) is { } copy ? await File.ReadAllTextAsync(copy, cancellationToken) : "";

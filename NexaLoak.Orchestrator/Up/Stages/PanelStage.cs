@@ -33,6 +33,7 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
             UserImportResponse first = await CopyUsersAsync(snapshot, cancellationToken);
             progress.Detail($"the fleet has {first.Total - first.Skipped.Count} of the {Plural.Of(first.Total, "user")} of {Kind}");
             await SetConfigAsync(conversion, cancellationToken);
+            await FollowCertificatesAsync(conversion, cancellationToken);
             await HandOverAsync(review.Probes, cancellationToken);
         }
 
@@ -69,6 +70,15 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
         }
 
         progress.Detail($"{update.TestedBy} accepts the config of {Kind}{(update.Warning is null ? "" : $", but {update.Warning}")}");
+    }
+
+    private async Task FollowCertificatesAsync(PanelConversion conversion, CancellationToken cancellationToken)
+    {
+        foreach ((string chain, string key) in conversion.FollowedFiles)
+        {
+            await panel.Service.Server.ChangeAsync($"follow {chain}", ["dns", "certificate", "follow", chain, key], cancellationToken);
+            progress.Detail($"the fleet follows the renewals of {UpProgress.Printable(chain)}");
+        }
     }
 
     private async Task HandOverAsync(List<(string Name, string Link)> probes, CancellationToken cancellationToken)

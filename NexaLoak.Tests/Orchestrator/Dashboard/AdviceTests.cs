@@ -16,6 +16,7 @@ internal sealed partial class AdviceTests
         "doctor",
         "up",
         "dashboard",
+        "dns certificate follow",
         "node takeover",
         "servers admit",
         "servers rejoin",

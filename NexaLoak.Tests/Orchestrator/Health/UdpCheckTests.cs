@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Tests.Orchestrator.Users;
@@ -39,7 +40,7 @@ public sealed class UdpCheckTests
         EndToEndCheck check = engine.Check(engine.Target());
         await PassesAsync();
 
-        string file = ConfiguredCertificate.ItemsOf(inbound)[0].Text("certificateFile")!;
+        string file = CertificateItems.Of(inbound)[0].Text("certificateFile")!;
         await File.WriteAllTextAsync(file, SelfSigned.Pem(SiteCertificate.Domain));
 
         await PassesAsync();

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
@@ -66,25 +64,41 @@ public sealed class PanelConversionTests
         Assert.That(review.Notes, Has.One.Contains("matches nobody"));
     }
 
-    [Test]
-    public async Task A_certificate_for_another_name_yields_to_the_fleets_and_names_the_subscriptions()
+    [TestCase("other.example.org", "", false)]
+    [TestCase("203.0.113.1", "", true)]
+    [TestCase("203.0.113.1", "CN=203.0.113.1", true)]
+    public async Task A_certificate_for_another_host_is_followed_and_names_the_subscriptions(string host, string subject, bool isFirst)
     {
         using var panel = new SamplePanel(PanelSearch.Xui);
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=other.example.org", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName("other.example.org");
-        request.CertificateExtensions.Add(names.Build());
-        DateTimeOffset now = DateTimeOffset.UtcNow;
-        using X509Certificate2 issued = request.Create(new("CN=CA"), X509SignatureGenerator.CreateForECDsa(key), now, now.AddDays(90), [1]);
-        panel.Files["fullchain.pem"] = Encoding.UTF8.GetBytes(issued.ExportCertificatePem());
-        panel.Files["privkey.pem"] = Encoding.UTF8.GetBytes(key.ExportPkcs8PrivateKeyPem());
+        UseCertificate(panel, IssuedByCa.Create(host, 150, subject: subject));
 
         (_, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
 
-        Assert.That(conversion.Config.Split("BEGIN CERTIFICATE")[0], Does.Contain("${tls}"));
-        Assert.That(review.Kept, Has.One.Contains("https://other.example.org:2096/"));
-        Assert.That(review.Losses, Has.One.Contains("as --domain"));
+        Assert.That(conversion.Config.Split("BEGIN CERTIFICATE")[0], isFirst ? Does.Not.Contain("${tls}") : Does.Contain("${tls}"));
+        Assert.That(conversion.Config, Does.Contain($"n1:{conversion.FollowedFiles.Single().Chain}"));
+        Assert.That(review.Kept, Has.One.Contains($"https://{host}:2096/"));
+        Assert.That(review.Losses, Is.Empty);
+    }
+
+    [Test]
+    public async Task A_certificate_that_only_the_container_renews_is_a_loss_with_a_remedy()
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui) { IsContained = true };
+        UseCertificate(panel, IssuedByCa.Create("203.0.113.1", 150));
+
+        (_, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(conversion.FollowedFiles, Is.Empty);
+        Assert.That(review.Losses, Has.One.Contains("for 203.0.113.1").And.One.Contains("'nexaloak dns certificate follow'"));
+    }
+
+    [TestCase(SamplePanel.Domain)]
+    [TestCase($"sub.{SamplePanel.Domain}")]
+    public async Task A_certificate_whose_names_the_fleet_renews_is_not_copied(string name)
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui);
+        UseCertificate(panel, IssuedByCa.Create(name, 150));
+        Assert.That((await panel.ReadAsync()).Conversion.Config, Does.Not.Contain("BEGIN CERTIFICATE"));
     }
 
     [Test]
@@ -117,6 +131,12 @@ public sealed class PanelConversionTests
         panel.Files[".env"] = [.. panel.Files[".env"], .. "SQLALCHEMY_DATABASE_URL='mysql+pymysql://m:hunter2@127.0.0.1/m'"u8];
         Assert.That(Refusal(panel), Does.Contain("users import").And.Not.Contain("hunter2"));
     }
+
+    private static void UseCertificate(SamplePanel panel, IssuedByCa issued) =>
+        (panel.Files["fullchain.pem"], panel.Files["privkey.pem"]) = (
+            Encoding.UTF8.GetBytes(issued.Chain),
+            Encoding.UTF8.GetBytes(issued.Key)
+        );
 
     private static string Refusal(SamplePanel panel) =>
         Assert.Throws<OperatorException>(() => panel.ReadAsync().GetAwaiter().GetResult())!.Message;

@@ -35,6 +35,9 @@ internal sealed class SamplePanel : IPanelFiles, IDisposable
     /// <summary>Its files, by their names without a directory.</summary>
     public Dictionary<string, byte[]> Files { get; } = [];
 
+    /// <summary>Whether only its container has them.</summary>
+    public bool IsContained { get; init; }
+
     public Task<string> ReadEnvironmentAsync(CancellationToken cancellationToken) => Task.FromResult("PWD=/panel");
 
     public async Task CopyAsync(string path, string target, CancellationToken cancellationToken)
@@ -42,6 +45,8 @@ internal sealed class SamplePanel : IPanelFiles, IDisposable
         await File.WriteAllBytesAsync(target, Files.GetValueOrDefault(Path.GetFileName(path), []), cancellationToken);
         await File.WriteAllTextAsync($"{target}-wal", "", cancellationToken);
     }
+
+    public Task<string?> LocateAsync(string path, CancellationToken cancellationToken) => Task.FromResult(IsContained ? null : path);
 
     /// <summary>Does what the checks of <c>nexaloak up</c> do.</summary>
     public async Task<(PanelSnapshot Snapshot, PanelConversion Conversion, PanelReview Review)> ReadAsync()

@@ -21,7 +21,7 @@ internal static class ExemptOperations
             .. Because("The simulation runs no site.", "setAdminName enableDashboard disableDashboard logOut"),
             .. Because(
                 "It edits a part of a config.",
-                "setTelegramBot setCloudAccount deleteCloudAccount createBackupKey updateBackupSchedule"
+                "setTelegramBot setCloudAccount deleteCloudAccount createBackupKey updateBackupSchedule importCertificate"
             ),
             .. Because("The runs with a leaker call it.", "updateContainment updateSuspect"),
             .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),

@@ -10,7 +10,7 @@ internal static class CertificatesV1
     public static V1Route[] Routes =>
         [
             new V1Route<EmptyRequest, DomainCertificateResponse>(CertificateOperations.Get, "GET /certificate", (result, _) =>
-                Describe(result) + DescribeRenewal(result)
+                Describe(result) + DescribeRenewal(result) + string.Concat((result.Others ?? []).Select(Describe))
             ),
             new V1Route<IssueCertificateRequest, DomainCertificateResponse>(CertificateOperations.Issue, "POST /certificate", (result, _) =>
                 $"{Describe(result)} The fleet renews {Pronoun(result)} automatically."
@@ -46,6 +46,11 @@ internal static class CertificatesV1
 
     private static string Describe(CertificateResponse certificate) =>
         $"The certificate for {string.Join(" and ", certificate.Names)} is valid until {Moment(certificate.ExpiresAt)}.";
+
+    private static string Describe(OtherCertificateResponse certificate) =>
+        $"\nAnother certificate, for {Words.List([.. certificate.Names.DefaultIfEmpty("no name")])}, is valid until "
+        + $"{Moment(certificate.ExpiresAt)}. It is used by {certificate.UsedBy}. "
+        + (certificate.Source is { } file ? $"It follows the file {file}." : "Nothing renews it.");
 
     private static string Pronoun(DomainCertificateResponse certificate) => certificate.Certificates is { Count: > 1 } ? "them" : "it";
 

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
@@ -15,8 +16,12 @@ internal static class CertificateOperations
         "getCertificate",
         "GET /certificate",
         Scopes.Read,
-        "Show the certificate of the service's domain.",
-        (_, context) => context.Get<CertificateService>().Describe()
+        "Show the certificate of the service's domain, and all others that the fleet serves.",
+        (_, context) =>
+            context.Get<CertificateService>().Describe() with
+            {
+                Others = context.Get<CertificateInventory>().DescribeOthers(context.Fleet) is [_, ..] others ? others : null,
+            }
     );
 
     public static readonly ApiOperation<IssueCertificateRequest, DomainCertificateResponse> Issue = new(
@@ -52,6 +57,8 @@ internal static class CertificateOperations
             .AddSingleton<CertificateIssuer>()
             .AddSingleton<CertificateStore>()
             .AddSingleton<CertificateService>()
+            .AddSingleton<CertificateInventory>()
+            .AddSingleton<IStatusSource>(all => all.GetRequiredService<CertificateInventory>())
             .AddController<CertificateController>();
 
     /// <summary>Adds the routes.</summary>

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
@@ -30,6 +31,7 @@ internal sealed class VpnModule : IFeatureModule
             StartOrder.EngineUpdates
         );
         node.OnVoters(services => services.AddSingleton<RealityKeyService>().AddSingleton<PresetService>());
+        node.OnVoters(services => services.AddSingleton<ICertificateSource, ConfigCertificates>());
         if (configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
             node.OnEveryNode(services => services.AddController<EngineWatch>(), StartOrder.EngineUpdates);
@@ -42,7 +44,7 @@ internal sealed class VpnModule : IFeatureModule
     public void MapVoterRoutes(IEndpointRouteBuilder routes)
     {
         routes.MapVpn();
-        routes.MapOperations(VpnOperations.RollBack, VpnOperations.GetInbounds);
+        routes.MapOperations(VpnOperations.RollBack, VpnOperations.GetInbounds, CertificateImport.Operation);
         routes.MapEngines();
         routes.MapServices();
         routes.MapVpnRollout();

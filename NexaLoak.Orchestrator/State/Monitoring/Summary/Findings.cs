@@ -25,7 +25,7 @@ internal static class Findings
         List<string> interrupted = UpgradeFindings.Interrupted(fleet, view);
         ImmutableArray<ServerSummary> others = servers.RemoveAll(server => interrupted.Contains(server.Name));
         IEnumerable<Verdict> found = view.IsFresh
-            ? [.. ServerFindings.Of(fleet, view, others), .. Beside(fleet, view, servers)]
+            ? [.. ServerFindings.Of(fleet, view, others), .. Beside(fleet, view, servers), .. CertificateFindings.OfDomain(fleet, view)]
             : [TakeoverFindings.Of(fleet, view) ?? AddressFindings.UnreachedLeader(fleet, view) ?? WithoutLeader(view)];
 
         // Unreadable secrets cause most other findings, whose own remedies would not help. Suspended DNS is only ever an effect.
@@ -78,6 +78,7 @@ internal static class Findings
         .. InterferenceFindings.Of(fleet, view.NowUnixMs),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
+        .. CertificateFindings.Of(view),
         .. PortFindings.Of(fleet, view.NowUnixMs),
         .. AddressFindings.Of(fleet, view.NowUnixMs),
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),

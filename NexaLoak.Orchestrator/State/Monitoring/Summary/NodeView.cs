@@ -98,6 +98,9 @@ internal sealed record NodeView
     /// <summary>What the operator must do before users have a path over UDP; <c>null</c> if they have one.</summary>
     public Message? RemedyForUdp { get; init; }
 
+    /// <summary>The certificates that it serves.</summary>
+    public IReadOnlyList<ServedCertificate> Certificates { get; init; } = [];
+
     /// <summary>Whether all client paths lead outside the fleet, so that none is known to work.</summary>
     public bool ArePathsUntested { get; init; }
 

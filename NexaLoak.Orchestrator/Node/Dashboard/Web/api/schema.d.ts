@@ -27,6 +27,8 @@ export type Operations = {
     response: Branding };
   "GET /caller": { scope: "read"; request: Record<string, never>; response: Caller };
   "GET /certificate": { scope: "read"; request: Record<string, never>; response: DomainCertificate };
+  "POST /certificate/import": { scope: "admin"; request: { certificate: string; privateKey: string; file?: string | null };
+    response: ImportCertificate };
   "POST /certificate/issue": { scope: "admin"; request: { authority: string; email?: string | null }; response: DomainCertificate };
   "DELETE /certificate/renewal": { scope: "admin"; request: Record<string, never>; response: DomainCertificate };
   "DELETE /cloud-servers/{server}": { scope: "operate"; request: { server: string }; response: CloudServer };
@@ -288,7 +290,8 @@ export type DnsNamePage = { items: ReadonlyArray<DnsName>; total: number; nextCu
 export type DnsRecord = { id: string; name: string; address: string; server: string | null; proxied: boolean; comment: string | null };
 export type DnsRecordPage = { items: ReadonlyArray<DnsRecord>; total: number; nextCursor: string | null };
 export type DomainCertificate = { names: ReadonlyArray<string>; expiresAt: string | null; renewedBy: string | null;
-    renewsAt: string | null; renewalError: string | null; failingSince: string | null; certificates: ReadonlyArray<Certificate> | null };
+    renewsAt: string | null; renewalError: string | null; failingSince: string | null; certificates: ReadonlyArray<Certificate> | null;
+    others: ReadonlyArray<OtherCertificate> | null };
 export type Drain = { name: string; drained: boolean; otherPublishedServers: number };
 export type EdgeBackend = { server: string; state: "up" | "down"; openConnections: number; totalConnections: number };
 export type EdgeBackendPage = { items: ReadonlyArray<EdgeBackend>; total: number; nextCursor: string | null };
@@ -307,6 +310,7 @@ export type ExternalPeerPage = { items: ReadonlyArray<ExternalPeer>; total: numb
 export type FleetStatus = { cluster: string; health: "healthy" | "recovering" | "needs_attention"; summary: string;
     healthChangedAt: string | null; leader: string | null; servers: number; healthyServers: number; node: LocalNodeState;
     degradedControllers: ReadonlyArray<DegradedControllerState> };
+export type ImportCertificate = { names: ReadonlyArray<string>; expiresAt: string; inUse: boolean; changed: boolean };
 export type ImportedUser = { name: string; result: "added" | "updated" | "unchanged" | "removed" | "skipped"; kept: ReadonlyArray<string>;
     lost: ReadonlyArray<string>; notes: ReadonlyArray<string> };
 export type InboundStatus = { name: string; protocol: string; port: string; transport: string | null; security: string | null;
@@ -390,6 +394,8 @@ export type Order = { id: string; state: "in_progress" | "done" | "failed"; serv
 export type OrderEvent = { server: string;
     stage: "ordered" | "created" | "addressed" | "reached" | "installed" | "joined" | "serving" | "moving" | "deleting" | "gone";
     reachedAt: string; elapsedSeconds: number; description: string };
+export type OtherCertificate = { names: ReadonlyArray<string>; expiresAt: string; usedBy: string; inConfig: boolean; selfSigned: boolean;
+    source: string | null };
 export type Preset = { content: string };
 export type PresetUpdate = { template: VpnTemplateUpdate; notes: ReadonlyArray<string> };
 export type Probe = { name: string; network: string; country: string | null; lastSeenAt: string | null };

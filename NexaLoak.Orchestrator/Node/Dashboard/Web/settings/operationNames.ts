@@ -104,6 +104,7 @@ export const operationNames: Record<string, [action: string] | [topic: string, a
   setCdnName: [t("Domain names"), "CDN"],
   setAdminName: [t("Domain names"), t("Dashboard")],
   adoptDnsRecords: ["DNS", t("Import")],
+  importCertificate: [t("Certificate renewal"), t("Import")],
   issueCertificate: [t("Get a certificate")],
   stopCertificateRenewal: [t("Certificate renewal"), t("Turn off")],
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
@@ -9,14 +9,6 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// <summary>Reads the certificate of an inbound on UDP from its settings, because the node cannot do a QUIC handshake.</summary>
 internal static class ConfiguredCertificate
 {
-    /// <summary>The items of an inbound's <c>certificates</c> that it presents to clients.</summary>
-    public static IReadOnlyList<JsonObject> ItemsOf(JsonObject inbound) =>
-        [
-            .. (SecurityReader.SettingsOf(inbound)["certificates"] as JsonArray ?? [])
-                .OfType<JsonObject>()
-                .Where(item => item.Text("usage")?.ToLowerInvariant() is not ("verify" or "issue")),
-        ];
-
     /// <summary>The one that the engine chooses for a name; <c>null</c> if the node can read none.</summary>
     public static PresentedCertificate? For(string name, IEnumerable<JsonObject> items)
     {
@@ -29,11 +21,7 @@ internal static class ConfiguredCertificate
         X509Certificate2Collection chain = [];
         try
         {
-            chain.ImportFromPem(
-                item.Text("certificateFile") is { Length: > 0 } file
-                    ? File.ReadAllText(file)
-                    : string.Join('\n', (item["certificate"] as JsonArray ?? []).Select(line => $"{line}"))
-            );
+            chain.ImportFromPem(item.Text("certificateFile") is [_, ..] file ? File.ReadAllText(file) : CertificateItems.InlineChain(item));
             return chain.Count == 0 ? null : Describe(chain, name);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException)

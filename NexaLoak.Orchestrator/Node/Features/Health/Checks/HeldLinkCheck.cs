@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
@@ -91,7 +92,7 @@ internal sealed class HeldLinkCheck(
         from inbound in CheckAccess.UserInbounds(configuration.Read()?.Root ?? [])
         where PublicPorts.NetworksOf(inbound).Contains("udp")
         where PortRange.Parse("udp", $"{inbound["port"]}").Any(range => range.First <= port && port <= range.Last)
-        from item in ConfiguredCertificate.ItemsOf(inbound)
+        from item in CertificateItems.Of(inbound)
         select item;
 
     private async Task<EndToEndResult> RequestAsync(string name, Tunnel tunnel, CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
@@ -111,7 +112,7 @@ internal static class InboundReader
                     ["serverName"] = server.ServerName,
                     ["alpn"] = server.Alpn.Count > 0 ? server.Alpn.ToJson() : null,
                 };
-                return result with { ServerName = server.ServerName, Certificates = ConfiguredCertificate.ItemsOf(route.Listener) };
+                return result with { ServerName = server.ServerName, Certificates = CertificateItems.Of(route.Listener) };
             case { Security: "reality" }:
                 (stream["security"], stream["realitySettings"]) = ("reality", XrayOutbound.Reality(server));
                 return result with

@@ -2,11 +2,12 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
-/// <summary>Our own settings in a VPN config: the key <c>nexaloak</c>, at the top level or in an inbound. No engine sees them.</summary>
+/// <summary>Our own settings in a VPN config: the key <c>nexaloak</c>, at the top level or further in. No engine sees them.</summary>
 internal static class FleetOptions
 {
     /// <summary>The key.</summary>
@@ -33,6 +34,7 @@ internal static class FleetOptions
         foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
         {
             inbound.Remove(Key);
+            CertificateItems.Of(inbound).ToList().ForEach(item => item.Remove(Key));
         }
     }
 

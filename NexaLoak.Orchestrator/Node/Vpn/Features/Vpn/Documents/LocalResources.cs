@@ -80,7 +80,7 @@ internal static partial class LocalResources
 
     [GeneratedRegex(
         @"\.((ws|xhttp|splithttp|httpupgrade|http)Settings|fallbacks|request)\.path\z"
-            + @"|\A\$\.inbounds\.nexaloak\.paths\.(path|title)\z"
+            + @"|\A\$\.inbounds\.nexaloak\.paths\.(path|title)\z|\.certificates\.nexaloak\.source\z"
             + @"|\.(password|publicKey|certificate|html|spiderX|serviceName|alpn|domains?)\z|\.headers(\.[\w-]+|\['[\w-]+'\])\z"
     )]
     private static partial Regex NoFile();
