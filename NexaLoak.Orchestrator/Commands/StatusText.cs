@@ -164,7 +164,7 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"VPN users: {users.ToString(CultureInfo.InvariantCulture)}{(status.Vpn.Traffic is { } traffic ? $", {traffic.Text}" : "")}";
         }
 
-        foreach (string note in status.PathNotes ?? [])
+        foreach (string note in (string[])[.. status.PathNotes ?? [], .. status.AccessNotes ?? []])
         {
             yield return note;
         }

@@ -63,7 +63,8 @@ internal sealed record BulkUsersResponse(
     [property: Description("The first 20 users on whom it has an effect.")] IReadOnlyList<string> Names,
     [property: Description("Send it with the same request to apply the change. Null except in a dry run.")] string? Selection,
     [property: Description("Null if no user is affected.")] AccessImpact? Impact = null,
-    [property: Description("For renew: what it costs users, and what it leaves open.")] string? Notice = null
+    [property: Description("For renew: what it costs users, and what it leaves open. For delete and disable: who can still connect.")]
+        string? Notice = null
 );
 
 internal sealed record UserUsageResponse(

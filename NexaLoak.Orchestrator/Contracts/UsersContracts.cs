@@ -59,6 +59,9 @@ internal sealed record UserRequest(
 
     [Sensitive, Description("A separate password for Shadowsocks. Null to use uuid.")]
     public string? ShadowsocksPassword { get; init; }
+
+    [Sensitive, Description("Separate credentials by protocol, as in the response. An empty one means uuid, and an absent one stays.")]
+    public IReadOnlyDictionary<string, string>? Credentials { get; init; }
 }
 
 internal sealed record ListUsersRequest(
@@ -164,7 +167,17 @@ internal sealed record UserResponse(
 
     [Description("Null if Shadowsocks uses uuid, and in a dry run.")]
     public string? ShadowsocksPassword { get; init; }
+
+    [Description(
+        "All that differ from uuid, by vmess, trojan, shadowsocks, hysteria or shadowsocks-2022. Null for none, and in a dry run."
+    )]
+    public IReadOnlyDictionary<string, string>? Credentials { get; init; }
 }
+
+internal sealed record RemovedUserResponse(
+    string Name,
+    [property: Description("The unmanaged inbounds that still admit the user. Null for none.")] string? Notice = null
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]
@@ -178,7 +191,7 @@ internal sealed record UserResponse(
 [JsonSerializable(typeof(BulkUsersResponse))]
 [JsonSerializable(typeof(UserUsageResponse))]
 [JsonSerializable(typeof(Page<UserResponse>))]
-[JsonSerializable(typeof(RemovedResponse))]
+[JsonSerializable(typeof(RemovedUserResponse))]
 [JsonSerializable(typeof(UserQrCodeRequest))]
 [JsonSerializable(typeof(QrCodeResponse))]
 internal sealed partial class UsersJson : JsonSerializerContext;

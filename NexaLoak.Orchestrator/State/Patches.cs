@@ -58,9 +58,8 @@ internal static class Patches
 
             // The old token ends with the old UUID, also when no RenewUser brings a new one.
             (user.LastToken, user.Token) = (patch.GraceDays == 0 ? "" : user.Token, "");
-            (user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword) =
-                patch.GraceDays == 0 ? ("", "", "") : (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword);
-            (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword) = ("", "", "");
+            (patch.GraceDays == 0 ? ProtocolCredentials.None : ProtocolCredentials.Of(user)).WriteAsLastTo(user);
+            ProtocolCredentials.None.WriteTo(user);
             (user.LastLinkSettings, user.LinkSettings) = (patch.GraceDays == 0 ? "" : user.LinkSettings, "");
             user.Id = patch.NewId;
         }

@@ -102,10 +102,13 @@ internal sealed class FollowerUnits(CertificatePair pair, string program, string
             {
                 string file = Path.Combine(UnitDirectory, name);
                 await File.WriteAllTextAsync(file, text, cancellationToken);
-                File.SetUnixFileMode(
-                    file,
-                    UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead
-                );
+                if (!OperatingSystem.IsWindows())
+                {
+                    File.SetUnixFileMode(
+                        file,
+                        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead
+                    );
+                }
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

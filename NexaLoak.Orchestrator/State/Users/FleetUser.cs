@@ -65,23 +65,11 @@ internal sealed record FleetUser
     /// <summary>The day of each month, 1 to 31 in UTC, on which the usage is reset; 0 for none.</summary>
     public uint ResetDayOfMonth { get; init; }
 
-    /// <summary>The credential for VMess; empty if it is <see cref="Id"/>.</summary>
-    public string VmessId { get; init; } = "";
+    /// <summary>The credentials that differ from <see cref="Id"/>, and end with it.</summary>
+    public ProtocolCredentials Credentials { get; init; } = ProtocolCredentials.None;
 
-    /// <summary>The credential for Trojan; empty if it is <see cref="Id"/>.</summary>
-    public string TrojanPassword { get; init; } = "";
-
-    /// <summary>The credential for Shadowsocks; empty if it is <see cref="Id"/>.</summary>
-    public string ShadowsocksPassword { get; init; } = "";
-
-    /// <summary>The <see cref="VmessId"/> that belonged to <see cref="LastId"/>.</summary>
-    public string LastVmessId { get; init; } = "";
-
-    /// <summary>The <see cref="TrojanPassword"/> that belonged to <see cref="LastId"/>.</summary>
-    public string LastTrojanPassword { get; init; } = "";
-
-    /// <summary>The <see cref="ShadowsocksPassword"/> that belonged to <see cref="LastId"/>.</summary>
-    public string LastShadowsocksPassword { get; init; } = "";
+    /// <summary>The <see cref="Credentials"/> that belonged to <see cref="LastId"/>.</summary>
+    public ProtocolCredentials LastCredentials { get; init; } = ProtocolCredentials.None;
 
     /// <summary>The flow and cipher of the links that another panel gave the user. They end with <see cref="Id"/>.</summary>
     public LinkSettings LinkSettings { get; init; } = LinkSettings.None;
@@ -114,7 +102,7 @@ internal sealed record FleetUser
     public string PanelKey => HasSignedTokens ? SignedSubscription.IndexKey(SignedSubscription.Parse(PanelToken).UserId) : PanelToken;
 
     /// <summary>The current UUID or password for a protocol, whose name is in lower case.</summary>
-    public string CredentialFor(string protocol) => new ServedUser(Id, this).CredentialFor(protocol);
+    public string CredentialFor(string protocol) => Credentials.For(protocol, Id);
 
     /// <summary>Whether the address still counts that another panel gave the user: it ends with the UUID that the user had then.</summary>
     public bool HasPanelToken(long nowUnixMs) => PanelToken.Length > 0 && (LastId.Length == 0 || nowUnixMs < LastIdUntilUnixMs);
@@ -138,7 +126,7 @@ internal sealed record FleetUser
     public FleetUser Activated(long nowUnixMs) => HoldMs == 0 ? this : this with { HoldMs = 0, ExpiresUnixMs = nowUnixMs + HoldMs };
 
     /// <summary>What a snapshot holds of it.</summary>
-    public UserRecord ToRecord() => new()
+    public UserRecord ToRecord() => Credentials.WriteTo(LastCredentials.WriteAsLastTo(new()
     {
         Name = Name,
         Number = Number,
@@ -158,12 +146,6 @@ internal sealed record FleetUser
         QuotaBytes = QuotaBytes,
         ResetDays = ResetDays,
         ResetDayOfMonth = ResetDayOfMonth,
-        VmessId = VmessId,
-        TrojanPassword = TrojanPassword,
-        ShadowsocksPassword = ShadowsocksPassword,
-        LastVmessId = LastVmessId,
-        LastTrojanPassword = LastTrojanPassword,
-        LastShadowsocksPassword = LastShadowsocksPassword,
         LinkSettings = LinkSettings.Text,
         LastLinkSettings = LastLinkSettings.Text,
         NeedsExactName = NeedsExactName,
@@ -171,7 +153,7 @@ internal sealed record FleetUser
         PanelToken = PanelToken,
         CountedFromUnixMs = CountedFromUnixMs,
         UsedUpUntilUnixMs = UsedUpUntilUnixMs,
-    };
+    }));
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
     public static FleetUser From(UserRecord record) => new()
@@ -194,12 +176,8 @@ internal sealed record FleetUser
         QuotaBytes = record.QuotaBytes,
         ResetDays = record.ResetDays,
         ResetDayOfMonth = record.ResetDayOfMonth,
-        VmessId = record.VmessId,
-        TrojanPassword = record.TrojanPassword,
-        ShadowsocksPassword = record.ShadowsocksPassword,
-        LastVmessId = record.LastVmessId,
-        LastTrojanPassword = record.LastTrojanPassword,
-        LastShadowsocksPassword = record.LastShadowsocksPassword,
+        Credentials = ProtocolCredentials.Of(record),
+        LastCredentials = ProtocolCredentials.LastOf(record),
         LinkSettings = LinkSettings.Parse(record.LinkSettings),
         LastLinkSettings = LinkSettings.Parse(record.LastLinkSettings),
         NeedsExactName = record.NeedsExactName,

@@ -152,8 +152,7 @@ internal sealed record FleetUsers
     private static string[] CredentialsOf(FleetUser user) => Array.FindAll(
         [
             user.Id, user.LastId, user.Token, user.LastToken, user.PanelKey,
-            user.VmessId, user.TrojanPassword, user.ShadowsocksPassword,
-            user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword,
+            .. user.Credentials.Values, .. user.LastCredentials.Values,
             SignedSubscription.NameOf(user) is var signed && signed != user.Name ? SignedSubscription.NameKey(signed) : "",
         ],
         text => text.Length > 0);
@@ -161,9 +160,7 @@ internal sealed record FleetUsers
     private static bool HaveSameCredentials(FleetUser one, FleetUser other) =>
         (one.Name, one.Id, one.LastId, one.Token, one.LastToken, one.PanelToken)
             == (other.Name, other.Id, other.LastId, other.Token, other.LastToken, other.PanelToken)
-        && (one.VmessId, one.TrojanPassword, one.ShadowsocksPassword) == (other.VmessId, other.TrojanPassword, other.ShadowsocksPassword)
-        && (one.LastVmessId, one.LastTrojanPassword, one.LastShadowsocksPassword)
-            == (other.LastVmessId, other.LastTrojanPassword, other.LastShadowsocksPassword);
+        && (one.Credentials, one.LastCredentials) == (other.Credentials, other.LastCredentials);
 
     private static (long, long, long) DeadlinesOf(FleetUser user) => (user.ExpiresUnixMs, user.LastIdUntilUnixMs, user.UsedUpUntilUnixMs);
 

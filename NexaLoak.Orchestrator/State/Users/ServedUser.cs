@@ -6,26 +6,13 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 internal sealed record ServedUser(string Id, FleetUser User)
 {
     /// <summary>A text that changes with any credential or link setting. It is the UUID for a user who has no others.</summary>
-    public string Credentials => (Own is ("", "", "") ? Id : string.Join('\n', Id, Own.Vmess, Own.Trojan, Own.Shadowsocks)) + LinkSettings.Text;
+    public string Credentials => (Own == ProtocolCredentials.None ? Id : Own.TextWith(Id)) + LinkSettings.Text;
 
     /// <summary>The flow and cipher that belong to the UUID.</summary>
     public LinkSettings LinkSettings => Id == User.Id ? User.LinkSettings : User.LastLinkSettings;
 
-    private (string Vmess, string Trojan, string Shadowsocks) Own =>
-        Id == User.Id
-            ? (User.VmessId, User.TrojanPassword, User.ShadowsocksPassword)
-            : (User.LastVmessId, User.LastTrojanPassword, User.LastShadowsocksPassword);
+    private ProtocolCredentials Own => Id == User.Id ? User.Credentials : User.LastCredentials;
 
     /// <summary>The UUID or password for a protocol, whose name is in lower case.</summary>
-    public string CredentialFor(string protocol)
-    {
-        string own = protocol switch
-        {
-            "vmess" => Own.Vmess,
-            "trojan" => Own.Trojan,
-            "shadowsocks" => Own.Shadowsocks,
-            _ => "",
-        };
-        return own.Length > 0 ? own : Id;
-    }
+    public string CredentialFor(string protocol) => Own.For(protocol, Id);
 }

@@ -7,6 +7,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
 {
     private readonly bool _isEnabled = UserAdministration.IsEnabled(fleet);
     private readonly bool _hasLinkSettings = LinkSettings.IsEnabled(fleet);
+    private readonly bool _hasAllProtocols = ProtocolCredentials.AreAllEnabled(fleet);
     private readonly bool _carriesUsageOver = FleetTraffic.IsGuarded(fleet);
     private readonly List<ulong> _newDeviceLimits = [];
     private readonly Dictionary<string, FleetUser> _saved = new(StringComparer.Ordinal);
@@ -29,7 +30,17 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
     /// <returns>The reason to refuse the command; <c>null</c> if there is none.</returns>
     public string? Save(FleetUser? before, FleetUser user)
     {
-        foreach (string credential in (ReadOnlySpan<string>)[user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword])
+        // Earlier versions do not know the other protocols, and all replicas must store and refuse the same.
+        if (!_hasAllProtocols)
+        {
+            user = user with
+            {
+                Credentials = user.Credentials.OfReleasedProtocols,
+                LastCredentials = user.LastCredentials.OfReleasedProtocols,
+            };
+        }
+
+        foreach (string credential in user.Credentials.Values.Prepend(user.Id))
         {
             if (credential.Length == 0 || (before is not null && Uses(before, credential)))
             {
@@ -88,8 +99,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
         };
     }
 
-    private static bool Uses(FleetUser user, string credential) =>
-        user.Id == credential || user.VmessId == credential || user.TrojanPassword == credential || user.ShadowsocksPassword == credential;
+    private static bool Uses(FleetUser user, string credential) => user.Id == credential || user.Credentials.Values.Contains(credential);
 
     // Earlier versions compare only current UUIDs. Now that callers choose credentials, tokens and previous UUIDs count too.
     private IEnumerable<FleetUser> OwnersOf(string credential)

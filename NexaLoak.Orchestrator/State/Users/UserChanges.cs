@@ -75,6 +75,7 @@ internal static class UserChanges
         user.VmessId = change.HasVmessId ? change.VmessId : user.VmessId;
         user.TrojanPassword = change.HasTrojanPassword ? change.TrojanPassword : user.TrojanPassword;
         user.ShadowsocksPassword = change.HasShadowsocksPassword ? change.ShadowsocksPassword : user.ShadowsocksPassword;
+        ProtocolCredentials.Of(user).With(change.Credentials).WriteTo(user);
         if (change.AddMs > 0 && user.HoldMs > 0)
         {
             user.HoldMs = Math.Min(user.HoldMs + change.AddMs, UserCommands.LongestHoldMs);

@@ -172,8 +172,7 @@ internal static class UserCommands
     private static FleetUser WithoutNewFields(FleetUser user) =>
         user with
         {
-            ResetDayOfMonth = 0, VmessId = "", TrojanPassword = "", ShadowsocksPassword = "",
-            LastVmessId = "", LastTrojanPassword = "", LastShadowsocksPassword = "", NeedsExactName = false,
+            ResetDayOfMonth = 0, Credentials = ProtocolCredentials.None, LastCredentials = ProtocolCredentials.None, NeedsExactName = false,
         };
 
     private static bool IsSound(UserRecord user) => IsName(user.Name) && IsId(user.Id) && (user.LastId.Length == 0 ? user.LastIdUntilUnixMs == 0 : IsId(user.LastId))

@@ -99,7 +99,7 @@ internal sealed class PanelReview
                 where link is not null && check.WhyRejected(PanelLinks.WithoutUser(link), tester.Owner) is null
                 select link with
                 {
-                    Id = FleetUser.From(tester.User.Record).CredentialFor(link.Protocol),
+                    Id = FleetUser.From(tester.User.Record).CredentialFor(link.CredentialKind),
                     ServerName = link.ServerName == OldLinkCheck.AnyHost ? access.Names[0] : link.ServerName.Split(',')[0],
                     ShortId = link.ShortId.Split(',')[^1],
                 };

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Up.Preflight;
 
@@ -19,6 +20,8 @@ internal static class XuiSetup
           "routing": { "rules": [{ "type": "field", "protocol": ["bittorrent"], "outboundTag": "blocked" }] }
         }
         """;
+
+    private static readonly string[] PeerFields = ["email", "publicKey", "allowedIPs", "preSharedKey", "keepAlive"];
 
     /// <summary>The path of the database; <c>null</c> if it is not SQLite.</summary>
     public static string? DatabaseOf(PanelWorkspace panel) =>
@@ -74,7 +77,7 @@ internal static class XuiSetup
         }
 
         JsonObject inbound = XuiInbounds.Read(row, database);
-        if (PanelSetup.IsSupported(inbound))
+        if (PanelSetup.IsSupported(inbound) && !HasOneKey(inbound, row, database))
         {
             setup.UserInbounds.Add(inbound);
         }
@@ -88,6 +91,7 @@ internal static class XuiSetup
                     || database.Row("client_traffics", "email", $"{client?["email"]}").Flag("enable") == false
                 );
                 setup.Losses.Add($"The inbound {tag} keeps its present clients, but without limits, and subscriptions do not list it.");
+                MoveClientsToPeers(inbound, clients);
             }
         }
 
@@ -111,6 +115,23 @@ internal static class XuiSetup
         foreach (JsonElement proxy in hosts.Length > 0 ? [] : row.Nested("streamSettings").List("externalProxy"))
         {
             setup.AddEndpoint(tag, proxy.Exact("dest"), proxy.Amount("port"), proxy.Keyword("forceTls"));
+        }
+    }
+
+    // Old versions give all users of Shadowsocks 2022 the inbound's own key, which stops working once it has a client.
+    private static bool HasOneKey(JsonObject inbound, JsonElement row, PanelDatabase database) =>
+        Shadowsocks2022.CipherOf(inbound).Length > 0 && XuiInbounds.Read(row, database, withClients: true)["settings"]?["clients"] is null;
+
+    // The panel stores the peers of WireGuard as clients, with their private keys, and Xray reads only peers.
+    private static void MoveClientsToPeers(JsonObject inbound, JsonArray clients)
+    {
+        if (CheckAccess.ProtocolOf(inbound) == "wireguard")
+        {
+            IEnumerable<JsonNode> peers = clients
+                .OfType<JsonObject>()
+                .Select(client => PeerFields.Aggregate(new JsonObject(), (peer, field) => peer.With(field, client[field]?.DeepClone())));
+            inbound.Part("settings")["peers"] = new JsonArray([.. peers]);
+            inbound.Part("settings").Remove("clients");
         }
     }
 

@@ -136,7 +136,7 @@ internal sealed class UpdateLagTests
             },
             Anna with
             {
-                TrojanPassword = "b",
+                Credentials = ProtocolCredentials.None.With("trojan", "b"),
             },
             Anna with
             {

@@ -90,6 +90,7 @@ internal static class UserCommandGenerator
                 AddBytes = step,
                 ResetDayOfMonth = day,
                 TrojanPassword = password,
+                Credentials = { new CredentialRecord { Protocol = day == 1 ? "unknown" : "hysteria", Value = password } },
                 Removes = removes,
             },
         };

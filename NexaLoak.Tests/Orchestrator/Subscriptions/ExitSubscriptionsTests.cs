@@ -40,7 +40,9 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
             new TestCaseData(Anna with { ExpiresUnixMs = Start }).SetArgDisplayNames("expired"),
             new TestCaseData(Anna with { UsedUpUntilUnixMs = long.MaxValue }).SetArgDisplayNames("over quota"),
             new TestCaseData(Anna with { Id = "new", LastId = "id", LastIdUntilUnixMs = long.MaxValue }).SetArgDisplayNames("renewed"),
-            new TestCaseData(Anna with { TrojanPassword = "new" }).SetArgDisplayNames("given another password"),
+            new TestCaseData(Anna with { Credentials = ProtocolCredentials.None.With("trojan", "new") }).SetArgDisplayNames(
+                "given another password"
+            ),
             new TestCaseData(Anna with { Groups = "staff" }).SetArgDisplayNames("in another group"),
         ];
 

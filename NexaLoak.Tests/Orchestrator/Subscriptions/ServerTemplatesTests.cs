@@ -30,7 +30,7 @@ internal sealed class ServerTemplatesTests
 
         Assert.That(Entries(anna with { Groups = "staff" }, Config), Is.EqualTo(["a:1111", "a:2222"]));
         Assert.That(Entries(anna, Config), Is.EqualTo(["a:1111"]));
-        Assert.That(Entries(anna with { VmessId = "b" }, Config), Is.EqualTo(["b:1111"]));
+        Assert.That(Entries(anna with { Credentials = ProtocolCredentials.None.With("vmess", "b") }, Config), Is.EqualTo(["b:1111"]));
         Assert.That(Entries(anna, Config.Replace("1111", "3333", StringComparison.Ordinal)), Is.EqualTo(["a:3333"]));
 
         IEnumerable<string> Entries(FleetUser user, string config)

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Up.Panels;
+using NexaLoak.Tests.Orchestrator.Users;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Up;
@@ -13,6 +14,13 @@ namespace NexaLoak.Tests.Orchestrator.Up;
 [Parallelizable(ParallelScope.All)]
 public sealed class PanelConversionTests
 {
+    private const string Shadowsocks =
+        $$"""{ "method": "{{ProtocolImportTests.Aes256}}", "password": "{{ProtocolImportTests.ServerKey}}" """;
+    private const string Quic = """
+        { "network": "hysteria", "hysteriaSettings": { "version": 2, "udpIdleTimeout": 60 }, "security": "tls",
+          "tlsSettings": { "alpn": ["h3"], "certificates": [{ "certificateFile": "/fullchain.pem", "keyFile": "/privkey.pem" }] } }
+        """;
+
     [TestCase(PanelSearch.Xui, ":2096/sub/k3v9x2m7q1w8e5rt")]
     [TestCase(PanelSearch.Marzban, ":8000/sub/")]
     public async Task A_usual_panel_loses_nothing_and_each_kind_of_link_is_tested(string kind, string url)
@@ -41,6 +49,35 @@ public sealed class PanelConversionTests
         Assert.That(conversion.Config, Does.Contain("${user:vless-ws-tls}"));
         Assert.That(snapshot.Groups.Keys, Is.EquivalentTo(["anna", "cora"]));
         Assert.That(review.Losses, Is.Empty);
+    }
+
+    [TestCase("hysteria", """{ "version": 2, "clients": [] }""", Quic, "hysteria2://annas-auth@")]
+    [TestCase("shadowsocks", Shadowsocks + """, "clients": [] }""", "{}", $"ss://{ProtocolImportTests.Aes256}:")]
+    public async Task The_fleet_manages_and_tests_the_other_protocols(string protocol, string settings, string stream, string link)
+    {
+        string changes = $"UPDATE clients SET auth = email || 's-auth', password = '{ProtocolImportTests.UserKey[..40]}' || id || 'AA=';";
+        using var panel = new SamplePanel(PanelSearch.Xui, changes + SetSecondInbound(protocol, settings, stream));
+
+        (PanelSnapshot snapshot, _, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(review.Losses, Is.Empty);
+        Assert.That(UnmanagedInbound.In(snapshot.Setup.Config), Is.Empty);
+        Assert.That(review.Probes.Select(probe => probe.Link), Has.One.StartsWith(link));
+    }
+
+    [TestCase("shadowsocks", Shadowsocks + " }", ProtocolImportTests.ServerKey)]
+    [TestCase("wireguard", """{ "clients": [{ "email": "anna", "publicKey": "public", "privateKey": "PRIVATE" }] }""", "\"peers\"")]
+    public async Task An_inbound_that_the_fleet_cannot_manage_keeps_its_clients(string protocol, string settings, string kept)
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui, SetSecondInbound(protocol, settings, "{}"));
+
+        (PanelSnapshot snapshot, _, _) = await panel.ReadAsync();
+
+        Assert.That(UnmanagedInbound.In(snapshot.Setup.Config), Has.Length.EqualTo(1));
+        Assert.That(
+            snapshot.Setup.Inbounds.Single(one => $"{one["port"]}" == "8443").ToJsonString(ReadableJson.Options),
+            Does.Contain(kept).And.Not.Contain("PRIVATE")
+        );
     }
 
     [Test]
@@ -131,6 +168,9 @@ public sealed class PanelConversionTests
         panel.Files[".env"] = [.. panel.Files[".env"], .. "SQLALCHEMY_DATABASE_URL='mysql+pymysql://m:hunter2@127.0.0.1/m'"u8];
         Assert.That(Refusal(panel), Does.Contain("users import").And.Not.Contain("hunter2"));
     }
+
+    private static string SetSecondInbound(string protocol, string settings, string stream) =>
+        $"UPDATE inbounds SET protocol = '{protocol}', settings = '{settings}', stream_settings = '{stream}' WHERE id = 2;";
 
     private static void UseCertificate(SamplePanel panel, IssuedByCa issued) =>
         (panel.Files["fullchain.pem"], panel.Files["privkey.pem"]) = (

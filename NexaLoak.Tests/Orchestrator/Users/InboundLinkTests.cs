@@ -22,6 +22,7 @@ public sealed class InboundLinkTests
     private const string Reality =
         "'security': 'reality', 'realitySettings': { 'privateKey': '${file:reality.key}', 'serverNames': ['a.example']";
     private const string Tls = "'security': 'tls'";
+    private const string ShortKey = "'shadowsocks', 'settings': { 'password': 'AAAAAAAAAAAAAAAAAAAAAA==', 'method': '2022-blake3-";
     private const string Hysteria = "'hysteria', 'settings': { 'version': 2, 'users': [{ 'auth': '${user}' }] }";
     private const string Quic = "'network': 'hysteria', " + Tls;
     private const string Salamander = "'finalmask': { 'udp': [{ 'type': 'salamander', 'settings': { 'password': ";
@@ -147,7 +148,10 @@ public sealed class InboundLinkTests
         "'shadowsocks', 'settings': { 'clients': [{ 'password': '${user}', 'method': 'aes-128-gcm' }] }",
         "V2Ray serves only one"
     )]
-    [TestCase(true, "'shadowsocks', 'settings': { 'method': '2022-blake3-aes-128-gcm', 'users': [{ 'password': '${user}' }] }", "2022")]
+    [TestCase(true, "'shadowsocks', 'settings': { 'method': '2022-blake3-aes-128-gcm', 'users': [{ 'password': '${user}' }] }", "key")]
+    [TestCase(true, ShortKey + "aes-256-gcm', 'clients': [{ 'password': '${user}' }] }", "needs a server key")]
+    [TestCase(true, ShortKey + "aes-128-gcm', 'clients': [{ 'password': '${user}', 'method': 'aes-128-gcm' }] }", "no method")]
+    [TestCase(true, ShortKey + "chacha20-poly1305', 'clients': [{ 'password': '${user}' }] }", "has users only with")]
     [TestCase(true, "'shadowsocks', 'settings': { 'clients': [{ 'password': '${user}' }] }", "needs the method")]
     [TestCase(true, "'trojan', 'settings': { 'clients': [{ 'id': '${user}' }] }", "\"password\"")]
     [TestCase(true, "'socks', 'settings': { 'clients': [{ 'id': '${user}' }] }", "works only with")]

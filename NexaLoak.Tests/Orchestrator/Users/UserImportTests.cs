@@ -159,7 +159,8 @@ public sealed class UserImportTests
             )
         );
 
-        Assert.That(fleet.Users.Find("abc", Now) is { IsOff: true, ResetDayOfMonth: 1, ShadowsocksPassword: "p" }, Is.True);
+        Assert.That(fleet.Users.Find("abc", Now) is { IsOff: true, ResetDayOfMonth: 1 }, Is.True);
+        Assert.That(fleet["dora"].CredentialFor("shadowsocks"), Is.EqualTo("p"));
         Assert.That((Quota.Used(fleet["dora"], fleet.Inner.Fleet.Traffic, Now).Down, result.Complete), Is.EqualTo((9UL, false)));
     }
 

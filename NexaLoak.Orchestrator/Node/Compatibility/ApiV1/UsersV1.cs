@@ -78,11 +78,13 @@ internal static class UsersV1
             {
                 DryRunText = (user, _) => $"The used traffic of {user.Name} would be reset. {Unchanged}",
             },
-            new V1Route<NameRequest, RemovedResponse>(UserOperations.Delete, "POST /users/remove", (user, context) =>
+            new V1Route<NameRequest, RemovedUserResponse>(UserOperations.Delete, "POST /users/remove", (user, context) =>
                 $"{user.Name} was removed. Each server disconnects the user when it receives the change.{VpnV1.WarnOfUnreached(context)}"
+                + (user.Notice is null ? "" : $"\nWarning: {user.Notice}")
             )
             {
-                DryRunText = (user, _) => $"{user.Name} would be removed and disconnected. {Unchanged}",
+                DryRunText = (user, _) =>
+                    $"{user.Name} would be removed and disconnected. {(user.Notice is null ? "" : $"{user.Notice} ")}{Unchanged}",
             },
             new V1Route<UserImportRequest, UserImportResponse>(TransferOperations.Import, "POST /users/import", (import, _) =>
                 ImportReport.Summary(import, isDryRun: false)

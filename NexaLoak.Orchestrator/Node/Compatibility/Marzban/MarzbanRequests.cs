@@ -88,7 +88,7 @@ internal static class MarzbanRequests
 
         string? Changed(string protocol) =>
             proxies.Section(protocol).String(MarzbanValues.CredentialField(protocol)) is { Length: > 0 } given
-            && given != MarzbanValues.Credential(user, protocol)
+            && given != user.CredentialFor(protocol)
                 ? given
                 : null;
     }

@@ -35,7 +35,7 @@ internal sealed class MarzbanUserWriter
         UserResponse shown = UserMapping.ToResponse(user, _fleet, nowUnixMs);
         (ClientServer[] servers, string? site) = user.Id.Length == 0 ? ([], null) : AccessOf(user, shown);
         IEnumerable<string> links = servers.Select(server =>
-            ClientLinks.Of(server with { Id = MarzbanValues.Credential(user, server.Protocol) })
+            ClientLinks.Of(server with { Id = user.CredentialFor(server.CredentialKind) })
         );
         return new JsonObject
         {
@@ -82,7 +82,7 @@ internal sealed class MarzbanUserWriter
                 "shadowsocks" => new() { ["method"] = server.Cipher },
                 _ => new() { ["flow"] = server.Flow },
             };
-            settings[MarzbanValues.CredentialField(protocol)] = MarzbanValues.Credential(user, protocol);
+            settings[MarzbanValues.CredentialField(protocol)] = user.CredentialFor(protocol);
             proxies[protocol] = settings;
         }
 

@@ -37,15 +37,6 @@ internal static class MarzbanValues
 
     public static string CredentialField(string protocol) => protocol is "vless" or "vmess" ? "id" : "password";
 
-    public static string Credential(FleetUser user, string protocol) =>
-        protocol switch
-        {
-            "vmess" when user.VmessId.Length > 0 => user.VmessId,
-            "trojan" when user.TrojanPassword.Length > 0 => user.TrojanPassword,
-            "shadowsocks" when user.ShadowsocksPassword.Length > 0 => user.ShadowsocksPassword,
-            _ => user.Id,
-        };
-
     /// <summary>Every caller sees all users, like a sudo admin.</summary>
     public static JsonObject Admin(string name) =>
         new()

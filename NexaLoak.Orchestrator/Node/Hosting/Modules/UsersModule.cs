@@ -29,6 +29,7 @@ internal sealed class UsersModule : IFeatureModule
                 services
                     .AddSingleton<IStatusSource>(all => new UserAccessCensus(all.GetRequiredService<ImpactCheck>().Stable))
                     .AddSingleton<IStatusSource>(all => new OldLinkCensus(all.GetRequiredService<ImpactCheck>().Stable))
+                    .AddSingleton<IStatusSource, UnmanagedAccess>()
             );
         }
     }

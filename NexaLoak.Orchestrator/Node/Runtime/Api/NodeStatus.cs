@@ -90,6 +90,9 @@ internal sealed record NodeStatus
     /// <summary>Reserves that a firewall closes, and rules that would stop all users; <c>null</c> if this node cannot tell.</summary>
     public IReadOnlyList<string>? PathNotes { get; init; }
 
+    /// <summary>Who can connect through inbounds that list their own clients; <c>null</c> for none, or if it is unknown.</summary>
+    public IReadOnlyList<string>? AccessNotes { get; init; }
+
     /// <summary>Why the node can't go on; <c>null</c> while it works.</summary>
     public string? Failure { get; init; }
 

@@ -45,12 +45,10 @@ internal sealed record ExposedUsers(ExposureRecord[] Servers, FleetUser[] Curren
 
     // After a renewal, another panel's URL ends with the previous credentials.
     private static IEnumerable<ulong> CurrentOf(FleetUser user) =>
-        Hash(user.Id, user.Token, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword, user.LastId is "" ? user.PanelToken : "");
+        Hash([user.Id, user.Token, .. user.Credentials.Values, user.LastId is "" ? user.PanelToken : ""]);
 
     private static IEnumerable<ulong> PreviousOf(FleetUser user) =>
-        user.LastId is ""
-            ? []
-            : Hash(user.LastId, user.LastToken, user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword, user.PanelToken);
+        user.LastId is "" ? [] : Hash([user.LastId, user.LastToken, .. user.LastCredentials.Values, user.PanelToken]);
 
-    private static IEnumerable<ulong> Hash(params string[] values) => values.Where(value => value.Length > 0).Select(Fingerprints.Of);
+    private static IEnumerable<ulong> Hash(string[] values) => values.Where(value => value.Length > 0).Select(Fingerprints.Of);
 }

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 using static NexaLoak.Tests.Orchestrator.Compatibility.Panels.PanelSamples;
 
@@ -69,16 +70,10 @@ public sealed class PanelAccessTests
 
         Assert.That(
             Access(users),
-            Is.EqualTo([
-                $"ordinary {Vision}",
-                $"resold {Vision} off",
-                "ungrouped off",
-                "closed off",
-                "hysteria ,aes-256-gcm lost",
-                "empty off",
-            ])
+            Is.EqualTo([$"ordinary {Vision}", $"resold {Vision} off", "ungrouped off", "closed off", "hysteria ,aes-256-gcm", "empty off"])
         );
         Assert.That(users["ordinary"].Record.Groups, Is.EqualTo("main"));
+        Assert.That(FleetUser.From(users["hysteria"].Record).CredentialFor("hysteria"), Is.EqualTo("c"));
         Assert.That(users["resold"].Notes, Has.One.Contains("admin is disabled"));
     }
 

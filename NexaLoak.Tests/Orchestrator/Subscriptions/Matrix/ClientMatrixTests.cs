@@ -94,7 +94,15 @@ public sealed class ClientMatrixTests
         }
 
         Assert.That(node.Log, Has.None.Contains("Restarting the VPN service"), "users change without a restart");
-        GoldenFile.Check($"matrix-{engine}.txt", node.Normalize(handout.Record()));
+        GoldenFile.Check($"matrix-{engine}.txt", WithRecordedKey(node.Normalize(handout.Record()), id));
+    }
+
+    // The user's key for Shadowsocks 2022 is a hash of the random UUID.
+    private static string WithRecordedKey(string text, string id)
+    {
+        const string Cipher = "2022-blake3-aes-256-gcm";
+        (string key, string recorded) = (Shadowsocks2022.KeyOf(id, Cipher), Shadowsocks2022.KeyOf(MatrixNode.RecordedId, Cipher));
+        return text.Replace($"{Uri.EscapeDataString(key)}@", $"{Uri.EscapeDataString(recorded)}@").Replace(key, recorded);
     }
 
     // The test above compares the same files with what has just passed bytes.

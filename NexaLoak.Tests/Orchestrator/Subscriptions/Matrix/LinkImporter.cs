@@ -18,7 +18,7 @@ internal static class LinkImporter
         link.Split("://", 2) switch
         {
             ["vmess", var json] when !json.Contains('@') => $"vmess://{Encoding.UTF8.GetString(Convert.FromBase64String(json))}",
-            ["ss", var rest] when rest.Split('@', 2) is [var user, var place] =>
+            ["ss", var rest] when rest.Split('@', 2) is [var user, var place] && !user.Contains(':') =>
                 $"ss://{Encoding.UTF8.GetString(Base64Url.DecodeFromChars(user))}@{place}",
             _ => link,
         };
@@ -94,7 +94,7 @@ internal static class LinkImporter
         switch (scheme)
         {
             case "ss":
-                (server["method"], server["password"]) = (user.Split(':')[0], user.Split(':')[1]);
+                (server["method"], server["password"]) = (user.Split(':')[0], Uri.UnescapeDataString(user.Split(':', 2)[1]));
                 break;
             case "trojan":
                 server["password"] = user;

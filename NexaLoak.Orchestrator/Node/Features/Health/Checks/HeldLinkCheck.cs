@@ -57,7 +57,7 @@ internal sealed class HeldLinkCheck(
             );
             Dictionary<string, string> pins = inbounds
                 .Zip(handshakes)
-                .ToDictionary(one => one.First.Name, one => one.Second.Certificate?.Sha256 ?? "");
+                .ToDictionary(one => one.First.Name, one => PinOf(one.First, one.Second.Certificate));
             IReadOnlyList<Tunnel> tunnels =
                 inbounds.Length == 0
                     ? []
@@ -71,6 +71,12 @@ internal sealed class HeldLinkCheck(
             return [];
         }
     }
+
+    // Over UDP the certificate is only that of the config. A panel that still has the port shows another, which is just as valid.
+    private string PinOf(CheckedInbound inbound, PresentedCertificate? certificate) =>
+        inbound.IsDatagram && certificate is { IsTrusted: true, MatchesName: true } && time.GetUtcNow() < certificate.NotAfter
+            ? ""
+            : certificate?.Sha256 ?? "";
 
     // Xray would refuse the client's whole configuration.
     private static bool SuitsXray(ClientServer link) =>

@@ -12,6 +12,15 @@ internal static class ExportFile
     /// <summary>The value of the file's <c>format</c>.</summary>
     public const string Format = "nexaloak-users-1";
 
+    private static readonly (string Protocol, string Field, string PreviousField)[] CredentialFields =
+    [
+        ("vmess", "vmessId", "previousVmessId"),
+        ("trojan", "trojanPassword", "previousTrojanPassword"),
+        ("shadowsocks", "shadowsocksPassword", "previousShadowsocksPassword"),
+        ("hysteria", "hysteriaPassword", "previousHysteriaPassword"),
+        (ProtocolCredentials.Shadowsocks2022, "shadowsocks2022Key", "previousShadowsocks2022Key"),
+    ];
+
     /// <summary>Writes a user.</summary>
     public static void Write(Utf8JsonWriter json, FleetUser user, FleetTraffic traffic, long nowUnixMs)
     {
@@ -20,9 +29,7 @@ internal static class ExportFile
         json.WriteStartObject();
         Text("name", user.Name);
         Text("uuid", user.Id);
-        Text("vmessId", user.VmessId);
-        Text("trojanPassword", user.TrojanPassword);
-        Text("shadowsocksPassword", user.ShadowsocksPassword);
+        Array.ForEach(CredentialFields, one => Text(one.Field, user.Credentials[one.Protocol]));
         Text("linkSettings", user.LinkSettings.Text);
         Text("token", user.Token);
         Text("panelToken", user.PanelToken);
@@ -40,9 +47,7 @@ internal static class ExportFile
         Number("resetDays", user.ResetDays);
         Number("resetDayOfMonth", user.ResetDayOfMonth);
         Text("previousUuid", user.LastId);
-        Text("previousVmessId", user.LastVmessId);
-        Text("previousTrojanPassword", user.LastTrojanPassword);
-        Text("previousShadowsocksPassword", user.LastShadowsocksPassword);
+        Array.ForEach(CredentialFields, one => Text(one.PreviousField, user.LastCredentials[one.Protocol]));
         Text("previousLinkSettings", user.LastLinkSettings.Text);
         Text("previousToken", user.LastToken);
         Time("previousValidUntil", user.LastIdUntilUnixMs);
@@ -85,9 +90,10 @@ internal static class ExportFile
     public static PanelUser Read(JsonElement row) => PanelUser.Read(row.Exact("name"), user =>
         {
             user.Credentials.Add("vless", row.Exact("uuid"));
-            user.Credentials.Add("vmess", row.Exact("vmessId"));
-            user.Credentials.Add("trojan", row.Exact("trojanPassword"));
-            user.Credentials.Add("shadowsocks", row.Exact("shadowsocksPassword"));
+            Array.ForEach(CredentialFields, one => user.Credentials.Add(one.Protocol, row.Exact(one.Field)));
+            CredentialFields
+                .Aggregate(ProtocolCredentials.None, (all, one) => all.With(one.Protocol, row.Exact(one.PreviousField)))
+                .WriteAsLastTo(user.Record);
             user.Record.MergeFrom(
                 new UserRecord
                 {
@@ -107,9 +113,6 @@ internal static class ExportFile
                     ResetDays = row.Amount("resetDays"),
                     ResetDayOfMonth = row.Amount("resetDayOfMonth"),
                     LastId = row.Exact("previousUuid"),
-                    LastVmessId = row.Exact("previousVmessId"),
-                    LastTrojanPassword = row.Exact("previousTrojanPassword"),
-                    LastShadowsocksPassword = row.Exact("previousShadowsocksPassword"),
                     LastLinkSettings = LinkSettings.Parse(row.Exact("previousLinkSettings")).Text,
                     LastToken = row.Exact("previousToken"),
                     LastIdUntilUnixMs = row.Time("previousValidUntil"),

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -126,7 +127,7 @@ internal static class MarzbanFile
 
     private static PanelInbound AddProxy(PanelUser user, string protocol, JsonElement settings)
     {
-        user.Credentials.Add(protocol, settings.Exact(protocol is "vless" or "vmess" ? "id" : "password"));
+        user.Credentials.Add(protocol, settings.Exact(UserSeat.KeyOf(protocol)));
         return new PanelInbound(protocol, settings.Has("flow") ? settings.Keyword("flow") : null, settings.Keyword("method"));
     }
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
@@ -21,7 +23,10 @@ internal sealed class PanelCredentials
     {
         if (new PanelInbound(protocol).IsSupported && credential.Length > 0)
         {
-            string value = protocol is "vless" or "vmess" ? ToUuid(credential) : credential;
+            string value =
+                protocol is "vless" or "vmess" ? ToUuid(credential)
+                : !ProtocolCredentials.IsListed(protocol) || FleetRules.IsText(credential) ? credential
+                : throw new FormatException($"the {protocol} password is malformed");
             if (!_kept.TryAdd(protocol, value) && _kept[protocol] != value)
             {
                 _lost.Add($"a second {protocol} credential");
@@ -34,17 +39,19 @@ internal sealed class PanelCredentials
     {
         _lost.ForEach(loss => user.Lose(true, loss));
         UserRecord record = user.Record;
-        string first = _kept.GetValueOrDefault("vless")
-            ?? _kept.GetValueOrDefault("vmess")
-            ?? _kept.GetValueOrDefault("trojan")
-            ?? _kept.GetValueOrDefault("shadowsocks")
-            ?? throw new FormatException("there is no VLESS, VMess, Trojan or Shadowsocks credential");
+        string first =
+            ProtocolCredentials.Protocols.Prepend("vless").Select(_kept.GetValueOrDefault).OfType<string>().FirstOrDefault()
+            ?? throw new FormatException("there is no VLESS, VMess, Trojan, Shadowsocks or Hysteria2 credential");
 
         // A user with only a password gets the same UUID in every import.
         record.Id = Guid.TryParse(first, out Guid id) ? id.ToString() : NameBasedUuid($"{record.Name}\n{first}");
-        (record.VmessId, record.TrojanPassword, record.ShadowsocksPassword) = (Own("vmess"), Own("trojan"), Own("shadowsocks"));
+        ProtocolCredentials own = ProtocolCredentials.None;
+        foreach (string protocol in ProtocolCredentials.Protocols)
+        {
+            own = _kept.TryGetValue(protocol, out string? value) && value != own.For(protocol, record.Id) ? own.With(protocol, value) : own;
+        }
 
-        string Own(string protocol) => _kept.TryGetValue(protocol, out string? value) && value != record.Id ? value : "";
+        own.WriteTo(record);
     }
 
     // Xray accepts a short text as an ID, and maps it to a version 5 UUID.

@@ -15,11 +15,14 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
     /// <summary>The inbound's tag; empty if it is unknown.</summary>
     public string Tag { get; init; } = "";
 
+    /// <summary>Whether the inbound has one password instead of clients.</summary>
+    public bool HasOneKey { get; init; }
+
     /// <summary>Whether the fleet has the protocol.</summary>
-    public bool IsSupported => Protocol is "vless" or "vmess" or "trojan" or "shadowsocks";
+    public bool IsSupported => Protocol == "vless" || ProtocolCredentials.Protocols.Contains(Protocol);
 
     /// <summary>Whether the cipher is one of Shadowsocks 2022, which an inbound sets for all its users.</summary>
-    public bool Is2022 => Cipher.StartsWith("2022", StringComparison.Ordinal);
+    public bool Is2022 => Shadowsocks2022.IsCipher(Cipher);
 
     /// <summary>Whether an inbound with these <c>streamSettings</c> can carry Vision. Missing settings allow it.</summary>
     public static bool CarriesVision(JsonElement stream) =>
@@ -46,7 +49,10 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
                 !inbound.IsSupported,
                 $"{FleetRules.ToText(inbound.Protocol, FleetLimits.NameLength)} links: the protocol is not supported"
             );
-            user.Lose(inbound.Is2022, "Shadowsocks 2022 links: the cipher is not supported");
+            user.Lose(
+                inbound.Is2022 && (inbound.HasOneKey || !Shadowsocks2022.HasUsers(inbound.Cipher)),
+                "Shadowsocks 2022 links: their inbound has one key for all users"
+            );
         }
 
         IEnumerable<string> flows = inbounds

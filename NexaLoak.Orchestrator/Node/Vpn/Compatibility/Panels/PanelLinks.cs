@@ -70,16 +70,15 @@ internal sealed class PanelLinks
     {
         string protocol = CheckAccess.ProtocolOf(inbound);
         string cipher = (inbound["settings"] as JsonObject)?.Text("method") ?? "";
-        return new JsonObject
-        {
-            [protocol is "vless" or "vmess" ? "id" : "password"] = group.Length == 0 ? "${user}" : $"${{user:{group}}}",
-        }.With("method", protocol == "shadowsocks" ? ShadowsocksCiphers.Find(cipher)?.Name ?? "chacha20-ietf-poly1305" : "");
+        bool hasCipher = protocol == "shadowsocks" && !Shadowsocks2022.IsCipher(cipher);
+        var seat = new JsonObject { [UserSeat.KeyOf(protocol)] = group.Length == 0 ? "${user}" : $"${{user:{group}}}" };
+        return seat.With("method", hasCipher ? ShadowsocksCiphers.Find(cipher)?.Name ?? "chacha20-ietf-poly1305" : "");
     }
 
     /// <summary>A user's link for an inbound, as <see cref="OldLinkCheck"/> reads it; <c>null</c> if it is unknown.</summary>
     public ClientServer? Of(PanelInbound access) =>
         _byTag
-            .GetValueOrDefault(access.Tag)
+            .GetValueOrDefault(access is { Is2022: true, HasOneKey: true } ? "" : access.Tag)
             ?.With(new LinkSettings(PanelInbound.ToFlow(access.Flow ?? "") ?? "", ShadowsocksCiphers.Find(access.Cipher)?.Name ?? ""));
 
     /// <summary>Sets the links of a panel's user, unless the file has listed them.</summary>

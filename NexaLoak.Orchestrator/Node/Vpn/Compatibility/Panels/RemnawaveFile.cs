@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -51,6 +52,13 @@ internal static class RemnawaveFile
                             ],
                             NoInbound
                         );
+                    }
+
+                    // The panel takes the password's bytes as the key.
+                    if (user.Inbounds.Any(inbound => inbound.Is2022))
+                    {
+                        string key2022 = Convert.ToBase64String(Encoding.UTF8.GetBytes(row.Exact("ssPassword")));
+                        user.Credentials.Add(ProtocolCredentials.Shadowsocks2022, key2022);
                     }
                 }));
     }

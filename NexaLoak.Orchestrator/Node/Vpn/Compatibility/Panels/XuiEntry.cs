@@ -1,4 +1,5 @@
 using System.Text.Json;
+using NexaLoak.Orchestrator.Features.Users;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
@@ -14,7 +15,7 @@ internal sealed record XuiEntry(JsonElement Client, JsonElement Inbound, string 
     public IEnumerable<string> Protocols =>
         Inbound.Keyword("protocol") is { Length: > 0 } protocol
             ? [protocol]
-            : ((string[])["vless", "trojan", "shadowsocks"]).Where(known => Credential(known).Length > 0);
+            : ((string[])["vless", "trojan", "shadowsocks", "hysteria"]).Where(known => Credential(known).Length > 0);
 
     /// <summary>The client's links.</summary>
     public IEnumerable<PanelInbound> Links =>
@@ -26,8 +27,9 @@ internal sealed record XuiEntry(JsonElement Client, JsonElement Inbound, string 
         )
         {
             Tag = Inbound.Exact("tag"),
+            HasOneKey = Inbound.Flag("hasOneKey") == true,
         });
 
     /// <summary>The UUID or password for a protocol.</summary>
-    public string Credential(string protocol) => protocol is "vless" or "vmess" ? Uuid : Client.Exact("password");
+    public string Credential(string protocol) => protocol is "vless" or "vmess" ? Uuid : Client.Exact(UserSeat.KeyOf(protocol));
 }

@@ -128,6 +128,7 @@ internal static class XuiFile
             var summary = new JsonObject
             {
                 ["clients"] = count,
+                ["hasOneKey"] = !list.HasList,
                 ["tag"] = XuiInbounds.TagOf(inbound),
                 ["method"] = list.Fields.GetValueOrDefault("method"),
                 ["allowsVision"] = PanelInbound.CarriesVision(inbound.Nested("streamSettings")),

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
@@ -31,6 +32,11 @@ internal static class XuiUser
             foreach (string protocol in entry.Protocols)
             {
                 user.Credentials.Add(protocol, entry.Credential(protocol));
+            }
+
+            if (Shadowsocks2022.Normalize(entry.Credential("shadowsocks"), entry.Inbound.Keyword("method")) is { } key)
+            {
+                user.Credentials.Add(ProtocolCredentials.Shadowsocks2022, key);
             }
 
             user.Lose(entry.Client.Exact("subId") is { Length: > 0 } token && token != client.Exact("subId"), "a second subscription URL");

@@ -36,7 +36,7 @@ internal sealed record CachedSubscription(string Key, Subscription Answer, Fleet
         && user.IsServed(nowUnixMs)
         && (user.Id, user.Token, user.Groups, user.PanelToken) == (User.Id, User.Token, User.Groups, User.PanelToken)
         && user.LinkSettings == User.LinkSettings
-        && (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword) == (User.VmessId, User.TrojanPassword, User.ShadowsocksPassword)
+        && user.Credentials == User.Credentials
         && (
             token == user.SubscriptionToken
             || (token == User.LastSubscriptionToken ? nowUnixMs < user.LastIdUntilUnixMs : user.HasPanelToken(nowUnixMs))

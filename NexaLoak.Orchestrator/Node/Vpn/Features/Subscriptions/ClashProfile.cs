@@ -104,7 +104,7 @@ internal static partial class ClashProfile
         var proxy = new JsonObject
         {
             ["name"] = server.Title, ["type"] = server.Protocol, ["server"] = server.Host, ["port"] = server.Port,
-            [server.Protocol is "vless" or "vmess" ? "uuid" : "password"] = server.Id, ["udp"] = true,
+            [server.Protocol is "vless" or "vmess" ? "uuid" : "password"] = server.Secret, ["udp"] = true,
         };
         if (server.Protocol == "shadowsocks")
         {

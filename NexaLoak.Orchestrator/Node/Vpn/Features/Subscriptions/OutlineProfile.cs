@@ -6,9 +6,9 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Writes a dynamic access key for Outline, which takes a single Shadowsocks server.</summary>
 internal static class OutlineProfile
 {
-    /// <summary>The key for the first Shadowsocks entry, or an error that the app shows.</summary>
+    /// <summary>The key for the first Shadowsocks entry, or an error that the app shows. Outline lacks Shadowsocks 2022.</summary>
     public static JsonObject Of(IEnumerable<ClientServer> servers) =>
-        servers.FirstOrDefault(server => server.Protocol == "shadowsocks") is { } first
+        servers.FirstOrDefault(server => server is { Protocol: "shadowsocks", ServerKey: "" }) is { } first
             ? new JsonObject
             {
                 ["server"] = first.Host,

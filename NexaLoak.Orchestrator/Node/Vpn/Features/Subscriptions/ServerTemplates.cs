@@ -58,7 +58,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
             .. (open.Length > 0 ? open : served).Select(entry =>
                 entry.With(user.LinkSettings) with
                 {
-                    Id = user.CredentialFor(entry.Protocol),
+                    Id = user.CredentialFor(entry.CredentialKind),
                     ReachesIpv6 = hasIpv6,
                 }
             ),

@@ -80,7 +80,7 @@ internal static class SingBoxProfile
         var outbound = new JsonObject
         {
             ["type"] = server.Protocol, ["tag"] = server.Title, ["server"] = server.Host, ["server_port"] = server.Port,
-            [server.Protocol is "vless" or "vmess" ? "uuid" : "password"] = server.Id,
+            [server.Protocol is "vless" or "vmess" ? "uuid" : "password"] = server.Secret,
         };
 
         // Over TLS, sing-box's default for VMess is no encryption, which Xray refuses.

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -11,23 +12,27 @@ internal static class ClientLinks
     /// <summary>The link.</summary>
     public static string Of(ClientServer server) => server switch
     {
+        // SIP022 forbids Base64 here.
+        { Protocol: "shadowsocks" } when Shadowsocks2022.IsCipher(server.Cipher) =>
+            Url("ss", [server.Cipher, .. server.Secret.Split(':')], server, []),
         { Protocol: "shadowsocks" } =>
-            Url("ss", Base64Url.EncodeToString(Encoding.UTF8.GetBytes($"{server.Cipher}:{server.Id}")), server, []),
-        { Protocol: "vless" } => Url("vless", server.Id, server, [("encryption", server.Encryption), .. Values(server)]),
-        { Protocol: "hysteria" } => Url("hysteria2", server.Id, server, HysteriaValues(server)),
+            Url("ss", [Base64Url.EncodeToString(Encoding.UTF8.GetBytes($"{server.Cipher}:{server.Id}"))], server, []),
+        { Protocol: "vless" } => Url("vless", [server.Id], server, [("encryption", server.Encryption), .. Values(server)]),
+        { Protocol: "hysteria" } => Url("hysteria2", [server.Id], server, HysteriaValues(server)),
 
         // More apps read this form, but it has no fields for the newer settings.
         { Protocol: "vmess", Security: not "reality", Extra: "", ClientMask: "" } =>
             $"vmess://{Convert.ToBase64String(Encoding.UTF8.GetBytes(DescribeVmess(server).ToJsonString()))}",
-        _ => Url(server.Protocol, server.Id, server, Values(server)),
+        _ => Url(server.Protocol, [server.Id], server, Values(server)),
     };
 
-    private static string Url(string scheme, string user, ClientServer server, (string Key, string Value)[] values)
+    private static string Url(string scheme, string[] account, ClientServer server, (string Key, string Value)[] values)
     {
         string host = server.Host.Contains(':', StringComparison.Ordinal) ? $"[{server.Host}]" : server.Host;
         string query = values.Length == 0 ? "" : $"?{Query(values)}";
         string title = Uri.EscapeDataString(server.Title);
-        return string.Create(CultureInfo.InvariantCulture, $"{scheme}://{Uri.EscapeDataString(user)}@{host}:{server.Port}{query}#{title}");
+        string user = string.Join(':', account.Select(Uri.EscapeDataString));
+        return string.Create(CultureInfo.InvariantCulture, $"{scheme}://{user}@{host}:{server.Port}{query}#{title}");
     }
 
     private static (string Key, string Value)[] Values(ClientServer server) =>

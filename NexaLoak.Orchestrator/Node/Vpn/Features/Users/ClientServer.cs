@@ -54,6 +54,15 @@ internal sealed record ClientServer
     /// <summary>The user's UUID or password for the protocol.</summary>
     public required string Id { get; init; }
 
+    /// <summary>Which of a user's <see cref="ProtocolCredentials"/> that is.</summary>
+    public string CredentialKind => ServerKey.Length > 0 ? ProtocolCredentials.Shadowsocks2022 : Protocol;
+
+    /// <summary>Of Shadowsocks 2022: the key that the inbound's users share; empty for none.</summary>
+    public string ServerKey { get; init; } = "";
+
+    /// <summary><see cref="Id"/> as an app needs it.</summary>
+    public string Secret => ServerKey.Length > 0 ? $"{ServerKey}:{Shadowsocks2022.KeyOf(Id, Cipher)}" : Id;
+
     /// <summary>Of VMess: 0 today.</summary>
     public uint AlterId { get; init; }
 
@@ -156,7 +165,7 @@ internal sealed record ClientServer
     public ClientServer With(LinkSettings settings) => Protocol switch
     {
         "vless" when settings.Flow.Length > 0 => this with { Flow = settings.FlowFor(Flow, AllowsVision) },
-        "shadowsocks" when settings.Cipher.Length > 0 => this with { Cipher = settings.Cipher },
+        "shadowsocks" when settings.Cipher.Length > 0 && ServerKey.Length == 0 => this with { Cipher = settings.Cipher },
         _ => this,
     };
 
@@ -181,7 +190,7 @@ internal sealed record ClientServer
                 {
                     string name = inbound.Text("tag") is { Length: > 0 } tag ? tag : $"{servers.Count + 1}";
                     string numbered = servers.Count == 0 ? title : $"{title} {name}{(path.Number > 1 ? $" {path.Number}" : "")}";
-                    servers.Add(server with { Id = user.CredentialFor(server.Protocol), Title = path.TitleAt(title) ?? numbered });
+                    servers.Add(server with { Id = user.CredentialFor(server.CredentialKind), Title = path.TitleAt(title) ?? numbered });
                 }
             }
         }

@@ -43,7 +43,7 @@ internal sealed class EngineUsers : IEngineUsers
     public async Task ApplyAsync(UserChange change, TimeSpan timeout, CancellationToken cancellationToken)
     {
         // Xray would list a Shadowsocks user twice, and a removal would leave one.
-        if (change.Seat is { Protocol: "shadowsocks" })
+        if (change.Seat is { Protocol: "shadowsocks", Cipher2022: "" })
         {
             await ApplyAsync(change with { Seat = null }, timeout, cancellationToken);
         }
@@ -98,6 +98,8 @@ internal sealed class EngineUsers : IEngineUsers
             "trojan" => Typed("proxy.trojan.Account", new TrojanAccount { Password = change.Id, Flow = flow }),
             "vless" => Typed("proxy.vless.Account", new VlessAccount { Id = change.Id, Flow = flow, Encryption = "none" }),
             "hysteria" => Typed("proxy.hysteria.account.Account", new HysteriaAccount { Auth = change.Id }),
+            "shadowsocks" when seat.Cipher2022.Length > 0 =>
+                Typed("proxy.shadowsocks_2022.Account", new Shadowsocks2022Account { Key = change.Id }),
             "shadowsocks" when ShadowsocksCiphers.Find(seat.Client.Text("method")) is { } cipher =>
                 Typed("proxy.shadowsocks.Account", new ShadowsocksAccount { Password = change.Id, CipherType = cipher.Type }),
 

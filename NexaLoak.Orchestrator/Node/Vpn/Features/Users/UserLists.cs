@@ -118,7 +118,7 @@ internal static class UserLists
                     forms[seat][user.LinkSettings.Text] = form = seats[seat].With(user.LinkSettings).Write();
                 }
 
-                string credential = JsonEncodedText.Encode(user.CredentialFor(seats[seat].Protocol)).Value;
+                string credential = JsonEncodedText.Encode(seats[seat].CredentialOf(user)).Value;
                 text.Write($"{comma}\n{indent}{form.Before}{credential}{form.Between}{label}\"}}");
                 comma = ",";
             }

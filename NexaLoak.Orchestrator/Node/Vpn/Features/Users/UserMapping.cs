@@ -47,9 +47,10 @@ internal static class UserMapping
     public static UserResponse WithProtocolCredentials(this UserResponse response, FleetUser? user) =>
         response with
         {
-            VmessId = user?.VmessId.NullIfEmpty(),
-            TrojanPassword = user?.TrojanPassword.NullIfEmpty(),
-            ShadowsocksPassword = user?.ShadowsocksPassword.NullIfEmpty(),
+            VmessId = user?.Credentials["vmess"].NullIfEmpty(),
+            TrojanPassword = user?.Credentials["trojan"].NullIfEmpty(),
+            ShadowsocksPassword = user?.Credentials["shadowsocks"].NullIfEmpty(),
+            Credentials = user?.Credentials.All.ToDictionary() is { Count: > 0 } all ? all : null,
         };
 
     /// <summary>The patch for the fields that the request sets or clears.</summary>

@@ -119,7 +119,7 @@ internal static class UserOperations
         (users, request, cancellation) => users.ResetUsageAsync(request.Name, cancellation)
     );
 
-    public static readonly ApiOperation<NameRequest, RemovedResponse> Delete = new(
+    public static readonly ApiOperation<NameRequest, RemovedUserResponse> Delete = new(
         Json,
         "deleteUser",
         "DELETE /users/{name}",
@@ -128,7 +128,7 @@ internal static class UserOperations
         (request, context) => context.Get<UserService>().DeleteAsync(request.Name, context.Cancellation)
     )
     {
-        Recover = (request, _) => new RemovedResponse(request.Name),
+        Recover = (request, _) => new RemovedUserResponse(request.Name),
     };
 
     /// <summary>Adds the routes.</summary>

@@ -22,6 +22,17 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
     /// <summary>Whether a user's <see cref="LinkSettings"/> may turn Vision on.</summary>
     public bool AllowsVision { get; init; }
 
+    /// <summary>The inbound's cipher if that is one of Shadowsocks 2022; otherwise empty.</summary>
+    public string Cipher2022 { get; init; } = "";
+
+    /// <summary>The field of a client that has the credential for a protocol, whose name is in lower case.</summary>
+    public static string KeyOf(string protocol) => protocol switch
+    {
+        "vless" or "vmess" => "id",
+        "hysteria" => "auth",
+        _ => "password",
+    };
+
     /// <summary>The group that one of an inbound's clients stands for; <c>null</c> for a client of the operator's own.</summary>
     public static string? GroupOf(JsonObject client) =>
         Keys.Select(client.Text).OfType<string>().SelectMany(Placeholders.In).Select(Placeholders.GroupIn).FirstOrDefault(group => group is not null);
@@ -57,8 +68,14 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
                inbound.Text("tag") ?? "", inbound.Text("protocol")?.ToLowerInvariant() ?? "", GroupOf(client) ?? "", Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client)
            {
                AllowsVision = InboundParser.AllowsVision(inbound),
+               Cipher2022 = Shadowsocks2022.CipherOf(inbound),
            },
     ];
+
+    /// <summary>What the engine gets as a user's <see cref="Key"/>.</summary>
+    public string CredentialOf(ServedUser user) => Cipher2022.Length == 0
+        ? user.CredentialFor(Protocol)
+        : Shadowsocks2022.KeyOf(user.CredentialFor(ProtocolCredentials.Shadowsocks2022), Cipher2022);
 
     /// <summary>The template with a user's own flow or cipher.</summary>
     public UserSeat With(LinkSettings settings)
@@ -66,7 +83,7 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
         return Protocol switch
         {
             "vless" when settings.Flow.Length > 0 => Set("flow", settings.FlowFor(Client.Text("flow") ?? "", AllowsVision)),
-            "shadowsocks" when settings.Cipher.Length > 0 => Set("method", settings.Cipher),
+            "shadowsocks" when settings.Cipher.Length > 0 && Cipher2022.Length == 0 => Set("method", settings.Cipher),
             _ => this,
         };
 

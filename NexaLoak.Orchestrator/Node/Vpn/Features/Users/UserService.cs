@@ -115,6 +115,7 @@ internal sealed class UserService(
         // A new user has no limit to add to, so "+30d" means 30 days.
         request = request with { ExpiresText = WithoutPlus(request.ExpiresText), QuotaText = WithoutPlus(request.QuotaText) };
         ChangeUsers change = ChangeMapping.ForUser(request, isOnHold: false, NowUnixMs);
+        await WaitForProtocolsAsync(change, cancellationToken);
         if (!FitsPatch(change))
         {
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, cancellationToken);
@@ -136,13 +137,15 @@ internal sealed class UserService(
     {
         FleetUser user = await FindAsync(request.Name, cancellationToken);
         ChangeUsers change = ChangeMapping.ForUser(request, user.HoldMs > 0, NowUnixMs);
+        await WaitForProtocolsAsync(change, cancellationToken);
         bool affectsLinks =
             change
             is { Patch.HasGroups: true }
                 or { HasId: true }
                 or { HasVmessId: true }
                 or { HasTrojanPassword: true }
-                or { HasShadowsocksPassword: true };
+                or { HasShadowsocksPassword: true }
+                or { Credentials.Count: > 0 };
         AccessImpact? impact = affectsLinks
             ? check.Require(requests.Fleet, [UserChanges.Apply(user, change, NowUnixMs)], request.Force)
             : null;
@@ -211,12 +214,12 @@ internal sealed class UserService(
         await PatchAsync(new PatchUser { Name = (await FindAsync(name, cancellationToken)).Name, ResetsUsage = true }, cancellationToken);
 
     /// <summary>Removes a user.</summary>
-    public async Task<RemovedResponse> DeleteAsync(string name, CancellationToken cancellationToken)
+    public async Task<RemovedUserResponse> DeleteAsync(string name, CancellationToken cancellationToken)
     {
         await updates.ReadAsync(cancellationToken);
-        name = Find(name).Name;
-        await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { name } } }, cancellationToken);
-        return new RemovedResponse(name);
+        FleetUser user = Find(name);
+        await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { user.Name } } }, cancellationToken);
+        return new RemovedUserResponse(user.Name, UnmanagedAccess.WarnOf(requests.Fleet, [user]));
     }
 
     private static string ReadName(string typed)
@@ -243,6 +246,9 @@ internal sealed class UserService(
     // Whether a fleet whose upgrade is unfinished can make the change. Its users have none of the new fields to clear.
     private static bool FitsPatch(ChangeUsers change) =>
         change is { AddMs: 0, AddBytes: 0, ResetDayOfMonth: 0, Id: "", VmessId: "", TrojanPassword: "", ShadowsocksPassword: "" };
+
+    private Task WaitForProtocolsAsync(ChangeUsers change, CancellationToken cancellationToken) =>
+        change.Credentials.Any(one => one.Value.Length > 0) ? requests.WaitForVersionAsync(6, cancellationToken) : Task.CompletedTask;
 
     private async Task<UserResponse> ChangeAsync(string name, ChangeUsers change, CancellationToken cancellationToken)
     {

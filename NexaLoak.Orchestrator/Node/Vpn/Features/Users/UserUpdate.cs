@@ -108,5 +108,5 @@ internal sealed class UserUpdate(JsonObject root)
         from inbound in _inbounds
         let seat = inbound.FirstOrDefault(seat => user.User.IsIn(seat.Group))
         where seat is not null
-        select new UserChange(seat.Inbound, label, user.CredentialFor(seat.Protocol), seat.With(user.LinkSettings));
+        select new UserChange(seat.Inbound, label, seat.CredentialOf(user), seat.With(user.LinkSettings));
 }

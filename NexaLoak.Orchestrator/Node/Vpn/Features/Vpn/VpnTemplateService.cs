@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
@@ -144,7 +145,7 @@ internal sealed class VpnTemplateService(
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
         }
 
-        if (root.Items("inbounds").OfType<JsonObject>().Any(inbound => FleetOptions.Find(inbound, ClientPath.Key) is not null))
+        if (root.Items("inbounds").OfType<JsonObject>().Any(NeedsVersion6))
         {
             await requests.WaitForVersionAsync(6, cancellationToken);
         }
@@ -172,6 +173,10 @@ internal sealed class VpnTemplateService(
     }
 
     private static string? JoinWarnings(string?[] warnings) => string.Join(" Also, ", warnings.OfType<string>()).NullIfEmpty();
+
+    private static bool NeedsVersion6(JsonObject inbound) =>
+        FleetOptions.Find(inbound, ClientPath.Key) is not null
+        || (Shadowsocks2022.CipherOf(inbound).Length > 0 && InboundParser.SeatsOf(inbound).Any());
 
     private static bool NeedsThisVersion(JsonObject inbound) =>
         (FleetOptions.Find(inbound, "reserve") ?? FleetOptions.Find(inbound, "site")) is not null || HysteriaInbounds.IsForUsers(inbound);

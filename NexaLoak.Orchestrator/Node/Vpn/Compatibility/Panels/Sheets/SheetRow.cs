@@ -25,12 +25,7 @@ internal sealed record SheetRow(bool HasTerm, bool HasUuid = false)
 
         if (!HasUuid || row.Id == local.Id)
         {
-            (row.Id, row.VmessId, row.TrojanPassword, row.ShadowsocksPassword) = (
-                local.Id,
-                local.VmessId,
-                local.TrojanPassword,
-                local.ShadowsocksPassword
-            );
+            local.Credentials.WriteTo(row).Id = local.Id;
         }
     }
 }

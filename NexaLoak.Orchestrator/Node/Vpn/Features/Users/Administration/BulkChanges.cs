@@ -51,6 +51,7 @@ internal static class BulkChanges
         {
             Action = change.AddMs < 0 ? "shorten" : request.Action,
             Impact = impact,
+            Notice = request.Action is "delete" or "disable" ? UnmanagedAccess.WarnOf(fleet, changed) : null,
         };
     }
 

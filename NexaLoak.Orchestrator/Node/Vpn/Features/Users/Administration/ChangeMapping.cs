@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Protos;
 using static NexaLoak.Orchestrator.Features.Users.Administration.RequestChecks;
@@ -21,14 +22,18 @@ internal static class ChangeMapping
     {
         ChangeUsers change = ForSettings(request, isOnHold, nowUnixMs);
         request.Uuid.IfGiven(value => change.Id = ReadUuid(value, "uuid"));
-        Given(request.VmessId, nameof(request.VmessId))
-            .IfGiven(value => change.VmessId = value.Length == 0 ? "" : ReadUuid(value, "vmessId"));
-        Given(request.TrojanPassword, nameof(request.TrojanPassword)).IfGiven(value => change.TrojanPassword = value);
-        Given(request.ShadowsocksPassword, nameof(request.ShadowsocksPassword)).IfGiven(value => change.ShadowsocksPassword = value);
-        Require(
-            FleetRules.IsText(change.TrojanPassword) && FleetRules.IsText(change.ShadowsocksPassword),
-            $"A password must be one line of at most {FleetLimits.TextLength} characters."
-        );
+        Given(request.VmessId, nameof(request.VmessId)).IfGiven(value => SetCredential(change, "vmess", value));
+        Given(request.TrojanPassword, nameof(request.TrojanPassword)).IfGiven(value => SetCredential(change, "trojan", value));
+        Given(request.ShadowsocksPassword, nameof(request.ShadowsocksPassword))
+            .IfGiven(value => SetCredential(change, "shadowsocks", value));
+        IEnumerable<KeyValuePair<string, string>> credentials = request.Clears(nameof(request.Credentials))
+            ? ProtocolCredentials.Protocols.Select(protocol => KeyValuePair.Create(protocol, ""))
+            : request.Credentials ?? Enumerable.Empty<KeyValuePair<string, string>>();
+        foreach ((string protocol, string? credential) in credentials)
+        {
+            SetCredential(change, protocol, credential ?? "");
+        }
+
         return change;
 
         string? Given(string? value, string property) => request.Clears(property) ? "" : value;
@@ -67,6 +72,31 @@ internal static class ChangeMapping
             AddMs = ms,
             AddBytes = bytes ?? 0,
         };
+    }
+
+    private static void SetCredential(ChangeUsers change, string protocol, string value)
+    {
+        Require(
+            ProtocolCredentials.Protocols.Contains(protocol),
+            $"credentials: a protocol is unknown. Use {string.Join(", ", ProtocolCredentials.Protocols)}."
+        );
+        value = protocol == "vmess" && value.Length > 0 ? ReadUuid(value, "vmessId") : value;
+        Require(FleetRules.IsText(value), $"A password must be one line of at most {FleetLimits.TextLength} characters.");
+        switch (protocol)
+        {
+            case "vmess":
+                change.VmessId = value;
+                break;
+            case "trojan":
+                change.TrojanPassword = value;
+                break;
+            case "shadowsocks":
+                change.ShadowsocksPassword = value;
+                break;
+            default:
+                change.Credentials.Add(new CredentialRecord { Protocol = protocol, Value = value });
+                break;
+        }
     }
 
     private static void SetExpiry(ChangeUsers change, UserSettings settings, long nowUnixMs)

@@ -1,10 +1,11 @@
 using System.Runtime.InteropServices;
 using System.Text;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users.Administration;
 
-/// <summary>Matches users against one search text, without allocating per user. Not thread-safe.</summary>
+/// <summary>Matches users against one search text. Only a Shadowsocks 2022 link allocates per user. Not thread-safe.</summary>
 internal sealed class UserSearch
 {
     // Shorter words would match the UUIDs of unrelated users.
@@ -13,6 +14,7 @@ internal sealed class UserSearch
     private readonly string _folded;
     private readonly bool _isUuidPrefix;
     private readonly HashSet<ulong> _owners;
+    private readonly ClientServer? _link2022;
     private readonly List<char> _buffer = [];
 
     /// <param name="text">Part of a name or a note, a credential, a link, or a line of the access log.</param>
@@ -21,6 +23,9 @@ internal sealed class UserSearch
     {
         _folded = UserNames.Fold(text);
         _isUuidPrefix = _folded.Length >= MinUuidPrefix && _folded.All(sign => char.IsAsciiHexDigit(sign) || sign == '-');
+
+        // Such a link may have only a hash of the user's credential.
+        _link2022 = ShareLink.Parse(UserNames.Clean(text).Trim()) is { ServerKey: not "" } link ? link : null;
         _owners =
         [
             .. PastedLink
@@ -37,6 +42,7 @@ internal sealed class UserSearch
         _owners.Contains(user.Number)
         || IsIn(user.Name)
         || IsIn(user.Note)
+        || (_link2022 is { } link && Shadowsocks2022.KeyOf(user.CredentialFor(link.CredentialKind), link.Cipher) == link.Id)
         || (_isUuidPrefix && user.Id.StartsWith(_folded, StringComparison.Ordinal));
 
     private bool IsIn(string text)

@@ -81,7 +81,13 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
     private ClientServer Account(JsonObject inbound, JsonObject client, string id)
     {
         string protocol = CheckAccess.ProtocolOf(inbound);
-        string method = protocol == "shadowsocks" ? client.Text("method") ?? "" : "";
+
+        // The health check passes the settings themselves for an inbound with one password.
+        bool hasServerKey = Shadowsocks2022.CipherOf(inbound).Length > 0 && client != inbound["settings"];
+        string method =
+            hasServerKey ? Shadowsocks2022.CipherOf(inbound)
+            : protocol == "shadowsocks" ? client.Text("method") ?? ""
+            : "";
         return new ClientServer
         {
             Title = "",
@@ -93,6 +99,7 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
             Flow = client.Text("flow") ?? "",
             AllowsVision = engine.IsXray && AllowsVision(inbound),
             Cipher = ShadowsocksCiphers.Find(method)?.Name ?? method,
+            ServerKey = hasServerKey ? Shadowsocks2022.ServerKeyOf(inbound) ?? "" : "",
             Encryption = protocol == "vless" ? VlessEncryption.For((inbound["settings"] as JsonObject)?.Text("decryption")) : "none",
         };
     }

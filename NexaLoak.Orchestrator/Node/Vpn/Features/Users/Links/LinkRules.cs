@@ -34,12 +34,7 @@ internal static class LinkRules
     public static string? WhyNoAccount(JsonObject inbound, JsonObject client, ServerEngine engine)
     {
         string protocol = CheckAccess.ProtocolOf(inbound);
-        string key = protocol switch
-        {
-            "vless" or "vmess" => "id",
-            "hysteria" => "auth",
-            _ => "password",
-        };
+        string key = UserSeat.KeyOf(protocol);
         return protocol switch
         {
             not ("vless" or "vmess" or "trojan" or "shadowsocks" or "hysteria") =>
@@ -53,11 +48,10 @@ internal static class LinkRules
             "hysteria" when TransportReader.SalamanderPasswordOf(inbound) is { Length: < MinSalamanderLength } =>
                 $"Salamander needs a password of at least {MinSalamanderLength} characters",
             "shadowsocks" when !engine.IsXray => "V2Ray serves only one Shadowsocks user per port. Use Xray, or another protocol",
-            "shadowsocks"
-                when ShadowsocksCiphers.Find(client.Text("method")) is null
-                    || (inbound["settings"] as JsonObject)?.Text("method")?.StartsWith("2022-", StringComparison.Ordinal) == true =>
+            "shadowsocks" when Shadowsocks2022.CipherOf(inbound) is [_, ..] cipher => WhyNo2022Account(inbound, client, cipher),
+            "shadowsocks" when ShadowsocksCiphers.Find(client.Text("method")) is null =>
                 "${user} needs the method aes-128-gcm, aes-256-gcm, chacha20-ietf-poly1305 or xchacha20-ietf-poly1305. "
-                    + "Shadowsocks 2022 is not supported",
+                    + "For Shadowsocks 2022, set the method in the inbound's settings instead",
             _ => null,
         };
     }
@@ -103,6 +97,14 @@ internal static class LinkRules
                 : null
         );
     }
+
+    private static string? WhyNo2022Account(JsonObject inbound, JsonObject client, string cipher) =>
+        !Shadowsocks2022.HasUsers(cipher) ? "Shadowsocks 2022 has users only with 2022-blake3-aes-128-gcm or 2022-blake3-aes-256-gcm"
+        : Shadowsocks2022.ServerKeyOf(inbound) is null
+            ? "Shadowsocks 2022 needs a server key as the password of its settings. Create one with 'openssl rand -base64 32'"
+        : client.Text("method") is [_, ..] || client["address"] is not null
+            ? "a client of Shadowsocks 2022 has no method or address. Remove it"
+        : null;
 
     private static string? WhyUnusable(ClientServer server, ServerEngine engine) =>
         server switch

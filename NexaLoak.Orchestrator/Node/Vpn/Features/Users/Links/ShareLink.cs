@@ -5,10 +5,12 @@ using System.Text.Json;
 using System.Web;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Administration;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Users.Links;
 
-/// <summary>Reads a share link: the inverse of <see cref="ClientLinks"/>, except for Hysteria2.</summary>
+/// <summary>Reads a share link: the inverse of <see cref="ClientLinks"/>.</summary>
 internal static class ShareLink
 {
     /// <summary>The link's settings; <c>null</c> if it is malformed or of another protocol.</summary>
@@ -21,6 +23,7 @@ internal static class ShareLink
                 {
                     ["vmess", var body] when PastedLink.FromBase64(body) is { } json => FromVmess(JsonElement.Parse(json)),
                     ["vless" or "vmess" or "trojan" or "ss", _] => FromUrl(new Uri(link)),
+                    ["hysteria2" or "hy2", _] => FromHysteria(new Uri(link)),
                     _ => null,
                 }
                     is { Port: > 0 and <= IPEndPoint.MaxPort } server
@@ -41,14 +44,16 @@ internal static class ShareLink
         NameValueCollection query = HttpUtility.ParseQueryString(url.Query);
         string user = Uri.UnescapeDataString(url.UserInfo);
         string[] account = url.Scheme == "ss" ? (PastedLink.FromBase64(user) ?? user).Split(':', 2) : ["", user];
+        string[] keys = Shadowsocks2022.IsCipher(account[0]) ? account[^1].Split(':', 2) : [account[^1]];
         return new ClientServer
         {
             Title = Uri.UnescapeDataString(url.Fragment.TrimStart('#')),
             Protocol = url.Scheme == "ss" ? "shadowsocks" : url.Scheme,
             Host = url.IdnHost,
             Port = url.Port,
-            Id = account[^1],
-            Cipher = ShadowsocksCiphers.Find(account[0])?.Name ?? "",
+            Id = keys[^1],
+            ServerKey = keys is [var shared, _] ? Shadowsocks2022.Normalize(shared, account[0]) ?? shared : "",
+            Cipher = Shadowsocks2022.IsCipher(account[0]) ? account[0] : ShadowsocksCiphers.Find(account[0])?.Name ?? "",
             Flow = Get("flow"),
             Encryption = Get("encryption", "none"),
             Network = TransportReader.NameOf(Get("type")),
@@ -68,6 +73,24 @@ internal static class ShareLink
         };
 
         string Get(string key, string otherwise = "") => query[key] is { Length: > 0 } value ? value : otherwise;
+    }
+
+    private static ClientServer FromHysteria(Uri url)
+    {
+        NameValueCollection query = HttpUtility.ParseQueryString(url.Query);
+        return new ClientServer
+        {
+            Title = Uri.UnescapeDataString(url.Fragment.TrimStart('#')),
+            Protocol = HysteriaInbounds.Protocol,
+            Network = HysteriaInbounds.Protocol,
+            Host = url.IdnHost,
+            Port = url.Port < 0 ? ClientPath.HttpsPort : url.Port,
+            Id = Uri.UnescapeDataString(url.UserInfo),
+            Security = "tls",
+            ServerName = query["sni"] ?? "",
+            Alpn = ["h3"],
+            SalamanderPassword = query["obfs"] == "salamander" ? query["obfs-password"] ?? "" : "",
+        };
     }
 
     private static ClientServer FromVmess(JsonElement fields)

@@ -36,7 +36,7 @@ internal static class XrayOutbound
 
         if (server.Protocol is "trojan" or "shadowsocks")
         {
-            return new JsonObject { ["servers"] = new JsonArray(place.With("password", server.Id).With("method", server.Cipher)) };
+            return new JsonObject { ["servers"] = new JsonArray(place.With("password", server.Secret).With("method", server.Cipher)) };
         }
 
         JsonObject user =

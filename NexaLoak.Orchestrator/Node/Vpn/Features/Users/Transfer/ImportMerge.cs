@@ -20,8 +20,7 @@ internal sealed record ImportMerge(UserRecord Record, uint[] Baseline, List<stri
         var merge = new ImportMerge(local, [.. theirs], [], []);
 
         // Links that were replaced here may have leaked, so not even an overwrite restores them.
-        uint credentials = theirs[ImportSetting.Credentials];
-        bool areRevoked = credentials == baseline.ElementAtOrDefault(ImportSetting.Credentials) && file.Id != local.Id;
+        bool areRevoked = file.Id != local.Id && ImportSetting.HasCredentialsOf(file, baseline);
         foreach ((int i, ImportSetting setting) in ImportSetting.All.Index())
         {
             // An import by an earlier version left the settings that it did not know unset.

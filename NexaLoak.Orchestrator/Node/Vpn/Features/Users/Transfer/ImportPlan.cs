@@ -53,6 +53,16 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
             (file.LinkSettings, file.LastLinkSettings) = ("", "");
         }
 
+        if (!ProtocolCredentials.AreAllEnabled(fleet))
+        {
+            ProtocolCredentials all = ProtocolCredentials.Of(file);
+            user.Lose(
+                all != all.OfReleasedProtocols,
+                "the password for Hysteria2 or Shadowsocks 2022: run 'nexaloak upgrade finish', then import with --update"
+            );
+            ProtocolCredentials.LastOf(file).OfReleasedProtocols.WriteAsLastTo(all.OfReleasedProtocols.WriteTo(file));
+        }
+
         if (!_isEnabled && file.PanelToken.StartsWith(FleetUser.Signed))
         {
             file.PanelToken = new SignedSubscription(SignedSubscription.Parse(file.PanelToken).SinceSeconds, "", "", "").ToString();
@@ -102,15 +112,11 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         Array.FindAll(
             [
                 user.Id,
-                user.VmessId,
-                user.TrojanPassword,
-                user.ShadowsocksPassword,
+                .. ProtocolCredentials.Of(user).Values,
                 user.Token,
                 user.LastId,
                 user.LastToken,
-                user.LastVmessId,
-                user.LastTrojanPassword,
-                user.LastShadowsocksPassword,
+                .. ProtocolCredentials.LastOf(user).Values,
             ],
             secret => secret.Length > 0
         );
@@ -130,7 +136,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         bool Matches(int setting) => ImportSetting.HashAll(file)[setting] == baseline.Settings.ElementAtOrDefault(setting);
         return
             file.AddedUnixMs > 0
-            || Matches(ImportSetting.Credentials)
+            || ImportSetting.HasCredentialsOf(file, baseline.Settings)
             || (file.PanelToken is [not FleetUser.Signed, ..] && Matches(ImportSetting.Subscription))
             ? baseline
             : null;
@@ -146,16 +152,10 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
 
         user.Lose(
             !_isEnabled
-                && FleetUser.From(user.Record)
-                    is not (
-                        {
-                            VmessId: "",
-                            TrojanPassword: "",
-                            ShadowsocksPassword: "",
-                            ResetDayOfMonth: 0,
-                            PanelKey: not [FleetUser.Signed, ..]
-                        }
-                    ),
+                && (
+                    ProtocolCredentials.Of(user.Record) != ProtocolCredentials.None
+                    || FleetUser.From(user.Record) is not { ResetDayOfMonth: 0, PanelKey: not [FleetUser.Signed, ..] }
+                ),
             "further credentials, the reset day or the subscription URL: run 'nexaloak upgrade finish', then import with --overwrite"
         );
         List<string> notes = [.. user.Notes];

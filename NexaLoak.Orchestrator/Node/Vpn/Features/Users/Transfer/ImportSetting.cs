@@ -24,11 +24,7 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
     /// <summary>All settings. Stored baselines depend on their order and on their values' form.</summary>
     public static readonly ImportSetting[] All =
     [
-        new(
-            "credentials",
-            user => string.Join('\n', user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword),
-            CopyCredentials
-        ),
+        new("credentials", user => ProtocolCredentials.Of(user).TextWith(user.Id), CopyCredentials),
         new("subscription URL", SubscriptionOf, (from, to) => to.PanelToken = from.PanelToken),
         new(
             "expiry",
@@ -69,6 +65,12 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
     public static uint[] HashAll(UserRecord user) =>
         Array.ConvertAll(All, setting => setting.Value(user) is var value && value != setting._unset ? (uint)Hash(value) : 0);
 
+    /// <summary>Whether a baseline is that of a user's credentials. An import by an earlier version knew fewer protocols.</summary>
+    public static bool HasCredentialsOf(UserRecord user, IReadOnlyList<uint> baseline) =>
+        new[] { ProtocolCredentials.Of(user), ProtocolCredentials.Of(user).OfReleasedProtocols }
+            .Select(known => (uint)Hash(known.TextWith(user.Id)))
+            .Contains(baseline.ElementAtOrDefault(Credentials));
+
     // A panel signs a new sample for every response, and knows nothing of a rename.
     private static string SubscriptionOf(UserRecord user) =>
         user.PanelToken.StartsWith(FleetUser.Signed)
@@ -81,8 +83,8 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
         if (to.Id != from.Id && to.Id != from.VmessId)
         {
             (to.Token, to.PanelToken, to.LastToken) = (from.Token, from.PanelToken, from.LastToken);
-            (to.LastId, to.LastVmessId, to.LastIdUntilUnixMs) = (from.LastId, from.LastVmessId, from.LastIdUntilUnixMs);
-            (to.LastTrojanPassword, to.LastShadowsocksPassword) = (from.LastTrojanPassword, from.LastShadowsocksPassword);
+            (to.LastId, to.LastIdUntilUnixMs) = (from.LastId, from.LastIdUntilUnixMs);
+            ProtocolCredentials.LastOf(from).WriteAsLastTo(to);
             (to.LinkSettings, to.LastLinkSettings) = (from.LinkSettings, from.LastLinkSettings);
         }
         else if (to.Id != from.Id && to.Token.Length == 0)
@@ -91,11 +93,6 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
             to.Token = to.Id;
         }
 
-        (to.Id, to.VmessId, to.TrojanPassword, to.ShadowsocksPassword) = (
-            from.Id,
-            from.VmessId,
-            from.TrojanPassword,
-            from.ShadowsocksPassword
-        );
+        ProtocolCredentials.Of(from).WriteTo(to).Id = from.Id;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
@@ -40,7 +41,7 @@ internal static class InboundAliases
                 // Xray would also apply the default to a user whose links have no flow.
                 settings.Remove("flow");
             }
-            else if (protocol == "shadowsocks" && settings.Text("method")?.StartsWith("2022-", StringComparison.Ordinal) == false)
+            else if (protocol == "shadowsocks" && !Shadowsocks2022.IsCipher(settings.Text("method")))
             {
                 Inherit(settings, "method");
             }

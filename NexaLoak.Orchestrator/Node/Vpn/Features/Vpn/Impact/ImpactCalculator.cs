@@ -99,8 +99,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
 
         return [.. cohorts.Values];
 
-        static (string, string, string, string, string) CredentialsOf(FleetUser user) =>
-            (user.Id, user.Token, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword);
+        static (string, string, ProtocolCredentials) CredentialsOf(FleetUser user) => (user.Id, user.Token, user.Credentials);
     }
 
     private Outcome Evaluate(OfferedLink[] links, FleetUser old, FleetUser next)
@@ -129,7 +128,8 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
 
         // Only subscriptions have links with a server's address. All others have the primary name.
         string? WhyBroken(OfferedLink link) =>
-            !hasGrace && old.CredentialFor(link.Server!.Protocol) != next.CredentialFor(link.Server.Protocol) ? "The credentials change."
+            !hasGrace && old.CredentialFor(link.Server!.CredentialKind) != next.CredentialFor(link.Server.CredentialKind)
+                ? "The credentials change."
             : held.SubscriptionPorts.Count == 0 && !link.Server!.HasFixedHost && WhyNameIsLost() is { } retired ? retired
             : offered.WhyRejected(link, next, after.Names) is { } why ? $"The links of {held.NameOf(link, offered)} stop working: {why}."
             : null;

@@ -68,6 +68,7 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
             : (held.Security, held.Encryption) != (own.Security, own.Encryption) ? "security"
             : held.Flow != own.Flow ? "flow"
             : !(own.Security == "reality" ? ServerNames.Contains(held.ServerName) : IsSameName(held.ServerName, own.ServerName)) ? "SNI"
+            : held.ServerKey != own.ServerKey ? "server key"
             : held.PublicKey != own.PublicKey ? "REALITY key"
             : held.ShortId != own.ShortId && !ShortIds.Contains(held.ShortId) ? "short ID"
             : PathOf(held) != PathOf(own) || held.ServiceName != own.ServiceName ? "path"

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -104,7 +105,9 @@ internal static class CheckAccess
     /// <summary>The check user's entry in an inbound; <c>null</c> if it has none.</summary>
     public static JsonObject? Find(JsonObject inbound, string user) =>
         inbound["settings"] is JsonObject settings && CredentialKey(inbound) is { } key
-            ? (settings[ListKey(settings)] as JsonArray)?.OfType<JsonObject>().FirstOrDefault(client => client.Text(key) == user)
+            ? (settings[ListKey(settings)] as JsonArray)
+                ?.OfType<JsonObject>()
+                .FirstOrDefault(client => client.Text(key) == CredentialOf(user, inbound))
             : null;
 
     /// <summary>An inbound's protocol in lower case.</summary>
@@ -120,7 +123,7 @@ internal static class CheckAccess
 
         JsonArray clients = settings.Items(ListKey(settings));
         JsonObject? model = (settings["nexaloakUsers"] as JsonArray ?? clients).OfType<JsonObject>().FirstOrDefault();
-        var entry = new JsonObject { [key] = user };
+        var entry = new JsonObject { [key] = CredentialOf(user, inbound) };
         foreach (string copied in CopiedKeys.Where(name => model?[name] is not null))
         {
             entry[copied] = model![copied]!.DeepClone();
@@ -129,12 +132,18 @@ internal static class CheckAccess
         clients.Add((JsonNode)entry);
     }
 
+    private static string CredentialOf(string user, JsonObject inbound) => Shadowsocks2022.KeyOf(user, Shadowsocks2022.CipherOf(inbound));
+
     private static string? CredentialKey(JsonObject inbound) =>
         ProtocolOf(inbound) switch
         {
             "vless" or "vmess" => "id",
             "trojan" => "password",
             "shadowsocks" when (inbound["settings"] as JsonObject)?["nexaloakUsers"]?[0]?["method"] is not null => "password",
+
+            // Without any client, Xray would admit whoever has the server key, and refuse to add a user.
+            "shadowsocks" when Shadowsocks2022.CipherOf(inbound).Length > 0 && inbound["settings"]!["nexaloakUsers"] is not null =>
+                "password",
 
             // With any client, Xray ignores the one password in hysteriaSettings.
             "hysteria" when (inbound["settings"] as JsonObject)?["nexaloakUsers"] is not null => "auth",
