@@ -3,6 +3,7 @@
 set -euo pipefail
 export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 replaced=/etc/nexaloak/panel-replaced
+forward=/etc/systemd/system/nexaloak-panel
 
 # panel MANAGER NAME FUNCTION ARGUMENT...: MANAGER is systemd or docker, and NAME the unit or the container.
 panel() {
@@ -78,6 +79,37 @@ send() {
     done
 }
 
+# connect READY PLACE: prints READY, and "listener open" or "listener closed". It then joins its input and output to a TCP or Unix socket.
+connect() {
+    echo "$1"
+    exec perl -MIO::Socket::IP -MIO::Socket::UNIX -MIO::Select -e '
+        $| = 1;
+        my $place = shift;
+        my $socket = $place =~ m{^/} ? IO::Socket::UNIX->new(Peer => $place) : IO::Socket::IP->new(PeerAddr => $place, Timeout => 60);
+        print "listener ", $socket ? "open\n" : "closed\n";
+        exit unless $socket;
+        my $both = IO::Select->new(\*STDIN, $socket);
+        while (my @ready = $both->can_read(60)) {
+            for my $source (@ready) {
+                sysread($source, my $data, 65536) or exit;
+                print { $source == $socket ? \*STDOUT : $socket } $data;
+            }
+        }' "$2"
+}
+
+# look_up NAME: prints its addresses.
+look_up() { { getent ahosts -- "$1" || [ $? = 2 ]; } | cut -d ' ' -f 1 | sort -u; }
+
+# forward_socket PATH PORT: passes the panel's Unix socket on to the fleet's local port. A panel that starts again replaces the socket.
+forward_socket() {
+    printf '[Socket]\nListenStream=%s\nSocketMode=0666\n[Install]\nWantedBy=sockets.target\n' "${1//%/%%}" >"$forward.socket"
+    printf '[Service]\nExecStart=/lib/systemd/systemd-socket-proxyd --connections-max=4096 127.0.0.1:%d\nDynamicUser=yes\n' "$2" \
+        >"$forward.service"
+    systemctl daemon-reload
+    systemctl stop "${forward##*/}".{service,socket}
+    systemctl start "${forward##*/}.socket"
+}
+
 # A panel stops its engine first, and may then wait ten seconds for open web requests.
 stop_panel() {
     if [ "$manager" = docker ]; then
@@ -115,18 +147,26 @@ keep_stopped() {
     sync
 }
 
-# hand_over READY NODE: gives the ports to the fleet, and prints READY. Unless it then reads "keep", the panel gets them back.
-# That also holds if the operator's connection is lost.
+# hand_over READY NODE SOCKET PORT ENGINE_SOCKET...: gives the ports to the fleet, and prints READY. Unless it then reads "keep", the
+# panel gets them back. That also holds if the operator's connection is lost. SOCKET and PORT are for forward_socket, or empty.
 hand_over() {
-    local verdict=""
+    local verdict="" file
     node="$2"
     trap '' HUP INT PIPE
     exec 9>/run/nexaloak-up.lock
     flock 9
     trap '[ -e "$replaced" ] || give_back "$node"' EXIT
     stop_panel
+    # The fleet's engine has another user, which could not replace what the panel's has left.
+    for file in "${@:5}"; do
+        [ ! -S "$file" ] || rm "$file"
+        [ -s "$file.lock" ] || rm -f "$file.lock"
+    done
+    [ -z "$3" ] || forward_socket "$3" "$4"
     nexaloak vpn start "$node" --config /etc/nexaloak/nexaloak.json >/dev/null
     echo "$1"
     read -r -t 120 verdict || true
-    if [ "$verdict" = keep ]; then keep_stopped; fi
+    [ "$verdict" = keep ] || return 0
+    [ -z "$3" ] || systemctl -q enable "${forward##*/}.socket"
+    keep_stopped
 }

@@ -15,6 +15,9 @@ internal sealed class PanelServer(World world, Server server, Server workstation
 
     public Server Workstation => workstation;
 
+    /// <summary>The token of the customer's subscription URL.</summary>
+    public string Token => links[2].Segments[^1];
+
     /// <summary>Clients for the REALITY link and the WebSocket link.</summary>
     public VpnClient[] Clients { get; private set; } = [];
 
@@ -50,7 +53,7 @@ internal sealed class PanelServer(World world, Server server, Server workstation
             Assert.That((await client.TryOpenAsync("http://bank.example.org/")).ExitCode, Is.Not.Zero, "the geo file blocks it");
         }
 
-        string subscription = await workstation.WaitAsync($"curl -fsS -A v2rayNG --connect-to ::{at.Address}: {links[2]}");
+        string subscription = await workstation.WaitAsync($"curl -fsS -A v2rayNG/1.10.26 --connect-to ::{at.Address}: {links[2]}");
         Assert.That(Encoding.UTF8.GetString(Convert.FromBase64String(subscription)), Does.Contain(links[0].UserInfo));
     }
 

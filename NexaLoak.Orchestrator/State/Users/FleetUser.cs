@@ -92,6 +92,9 @@ internal sealed record FleetUser
     /// <summary>How <see cref="PanelToken"/> begins where the panel has signed its addresses. The time follows from which on they count, in seconds.</summary>
     public const char Signed = '*';
 
+    /// <summary>Before the name of a group, it stands for all users who are not in that group.</summary>
+    public const char Outside = '!';
+
     /// <summary>By which part of a path another panel knew the user's subscription; empty for none.</summary>
     public string PanelToken { get; init; } = "";
 
@@ -104,14 +107,18 @@ internal sealed record FleetUser
     /// <summary>The current UUID or password for a protocol, whose name is in lower case.</summary>
     public string CredentialFor(string protocol) => Credentials.For(protocol, Id);
 
+    /// <summary>Whether a token that opens the user's subscription is the fleet's own, and not that of another panel.</summary>
+    public bool HasOwnToken(string token) => token == SubscriptionToken || token == LastSubscriptionToken;
+
     /// <summary>Whether the address still counts that another panel gave the user: it ends with the UUID that the user had then.</summary>
     public bool HasPanelToken(long nowUnixMs) => PanelToken.Length > 0 && (LastId.Length == 0 || nowUnixMs < LastIdUntilUnixMs);
 
     /// <summary>Whether servers tell the fleet from where the user is connected.</summary>
     public bool IsWatched => Devices > 0 || HoldMs > 0;
 
-    /// <summary>Whether the user belongs to a group. To that without a name everybody does.</summary>
-    public bool IsIn(string group) => group.Length == 0 || Groups.Split(',').Contains(group);
+    /// <summary>Whether the user is in a group, or is not if <see cref="Outside"/> precedes it. An empty name means everybody.</summary>
+    public bool IsIn(string group) =>
+        group is [Outside, .. var other] ? !IsIn(other) : group.Length == 0 || Groups.Split(',').Contains(group);
 
     /// <summary>Whether the services let the user in.</summary>
     public bool IsServed(long nowUnixMs) => !IsOff && !IsExpired(nowUnixMs) && !IsUsedUp(nowUnixMs);

@@ -9,7 +9,10 @@ using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 
-/// <summary>A panel gives each user some inbounds. In the fleet, an inbound that not all users have gets a group.</summary>
+/// <summary>
+/// A panel gives each user some inbounds. In the fleet, an inbound that most users have refuses the group of the others, so that new
+/// users get it. Any other inbound accepts only the group of its own users.
+/// </summary>
 internal static class InboundGroups
 {
     /// <summary>Adds the client for the fleet's users to each inbound, and returns all groups of each user who needs another.</summary>
@@ -28,22 +31,25 @@ internal static class InboundGroups
             select (tag, user)
         ).ToLookup(one => one.tag, one => one.user);
 
-        // New users have no group, and need an inbound too.
-        int everybody = setup.UserInbounds.SelectMany(MembersOf).Distinct().Count();
+        PanelUser[] everybody = [.. setup.UserInbounds.SelectMany(MembersOf).Distinct()];
         JsonObject? largest = setup.UserInbounds.MaxBy(inbound => MembersOf(inbound).Count());
         Dictionary<string, string> groups = [];
         foreach (JsonObject inbound in setup.UserInbounds)
         {
             PanelUser[] own = [.. MembersOf(inbound)];
-            string group = own.Length == everybody || inbound == largest ? "" : GroupOf(inbound);
-            AddSeat(inbound, group, own);
-            if (own.Length < everybody)
+            if (own.Length == everybody.Length)
             {
-                string who = group.Length == 0 ? "all users, so that new ones get a link" : $"the group {group}";
-                setup.Notes.Add($"The inbound {inbound["tag"]} has {own.Length} of {everybody} users. In the fleet it accepts {who}.");
+                AddSeat(inbound, "", own);
+                continue;
             }
 
-            foreach (UserRecord user in own.Where(_ => group.Length > 0).Select(user => user.Record))
+            // New users have no group, and need at least one inbound.
+            bool isUsual = 2 * own.Length >= everybody.Length || inbound == largest;
+            string group = GroupOf(inbound, isUsual ? "no-" : "");
+            AddSeat(inbound, isUsual ? $"{FleetUser.Outside}{group}" : group, own);
+            string who = isUsual ? $"new users, and all others outside the group {group}" : $"only the group {group}";
+            setup.Notes.Add($"The inbound {inbound["tag"]} has {own.Length} of {everybody.Length} users. In the fleet it accepts {who}.");
+            foreach (UserRecord user in (isUsual ? everybody.Except(own) : own).Select(user => user.Record))
             {
                 groups[user.Name] = $"{groups.GetValueOrDefault(user.Name, user.Groups)},{group}".TrimStart(',');
             }
@@ -57,10 +63,10 @@ internal static class InboundGroups
     private static string[] KeysOf(PanelUser user) =>
         user.Record.PanelToken is [not FleetUser.Signed, ..] token ? [user.Record.Id, token] : [user.Record.Id];
 
-    private static string GroupOf(JsonObject inbound) =>
-        $"{inbound["tag"]}".Replace(' ', '-').Replace('_', '-').ToLowerInvariant() is var name && FleetRules.IsName(name)
+    private static string GroupOf(JsonObject inbound, string prefix) =>
+        $"{prefix}{inbound["tag"]}".Replace(' ', '-').Replace('_', '-').ToLowerInvariant() is var name && FleetRules.IsName(name)
             ? name
-            : $"inbound-{(uint)ImportSetting.Hash(name):x8}";
+            : $"{prefix}inbound-{(uint)ImportSetting.Hash(name):x8}";
 
     private static void AddSeat(JsonObject inbound, string group, PanelUser[] users)
     {

@@ -41,19 +41,6 @@ internal static class MarzbanSetup
     {
         var setup = new PanelSetup(config, panel.Variable("XRAY_ASSETS_PATH", "/usr/local/share/xray"));
         setup.UserInbounds.AddRange(UserInbounds(config, panel));
-        foreach (JsonElement host in database.Rows("hosts").Where(host => host.Flag("is_disabled") != true))
-        {
-            string security = host.Keyword("security");
-            setup.AddEndpoint(
-                host.Exact("inbound_tag"),
-                host.Exact("address"),
-                host.Amount("port"),
-                security,
-                host.Exact("sni"),
-                host.Exact("host")
-            );
-        }
-
         foreach (JsonElement user in database.Query("SELECT id, username FROM users"))
         {
             setup.Names[$"{user.Exact("id")}.{user.Exact("username")}"] = user.Exact("username");
@@ -68,14 +55,18 @@ internal static class MarzbanSetup
 
         // Without a certificate, Marzban accepts only local connections.
         (string certificate, string key) = (panel.Variable("UVICORN_SSL_CERTFILE"), panel.Variable("UVICORN_SSL_KEYFILE"));
+        (string prefix, string path) = (panel.Variable("XRAY_SUBSCRIPTION_URL_PREFIX"), panel.Variable("XRAY_SUBSCRIPTION_PATH", "sub"));
         setup.Subscription = new(
             panel.Variable("UVICORN_UDS", certificate.Length > 0 ? panel.Variable("UVICORN_HOST") : $"{IPAddress.Loopback}"),
             int.Parse(panel.Variable("UVICORN_PORT", "8000"), CultureInfo.InvariantCulture),
             certificate,
             key,
-            PanelSubscription.HostOf(panel.Variable("XRAY_SUBSCRIPTION_URL_PREFIX")),
-            panel.Variable("XRAY_SUBSCRIPTION_PATH", "sub")
-        );
+            PanelSubscription.HostOf(prefix),
+            path
+        )
+        {
+            Url = prefix.Length > 0 ? $"{prefix.TrimEnd('/')}/{path.Trim('/')}/" : "",
+        };
         return setup;
     }
 }

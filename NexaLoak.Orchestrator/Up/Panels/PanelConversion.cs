@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
@@ -22,11 +23,21 @@ internal sealed record PanelConversion(string Config, string? FleetKey, string[]
     /// <summary>The files on the server that renew the config's certificates.</summary>
     public IReadOnlyCollection<(string Chain, string Key)> FollowedFiles { get; private init; } = [];
 
+    /// <summary>What the panel gives its customers; <c>null</c> if it gives no subscriptions.</summary>
+    public PanelReference? Reference { get; private init; }
+
+    /// <summary>The entries of its subscriptions that have become client paths.</summary>
+    public PanelHost[] Hosts { get; private init; } = [];
+
+    /// <summary>Its title and support link.</summary>
+    public UpdateBrandingRequest Branding { get; private init; } = new();
+
     /// <summary>Converts the snapshot's setup in place.</summary>
     /// <exception cref="OperatorException">The result is no valid VPN config.</exception>
     public static async Task<PanelConversion> RunAsync(
         PanelSnapshot snapshot,
         PanelWorkspace panel,
+        IPanelNetwork network,
         ServerFacts server,
         UpRequest request,
         Obstacles obstacles,
@@ -41,11 +52,21 @@ internal sealed record PanelConversion(string Config, string? FleetKey, string[]
             );
         }
 
+        long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        PanelReference? reference = await PanelReference.FetchAsync(snapshot, network, request.Domain, now, cancellationToken);
+        (PanelHost[] hosts, UpdateBrandingRequest branding) = ([], new());
         var certificates = new PanelCertificates(setup, panel, request.Domain, obstacles);
         try
         {
             ServerSettings.Adapt(setup, snapshot.Users.Select(user => user.Record.Name));
-            PanelPorts.AddEndpoints(setup, [request.Domain, .. server.AllAddresses.Select(address => $"{address}")]);
+            if (reference is not null)
+            {
+                var paths = new PanelPaths(setup, request.Domain);
+                string[] own = [request.Domain, .. server.AllAddresses.Select(address => $"{address}")];
+                hosts = paths.Add(await PanelHosts.MarkOwnAsync(PanelHosts.In(reference, setup, paths), own, network, cancellationToken));
+                branding = PanelHeaders.Keep(reference, setup);
+            }
+
             PanelPorts.AddSubscriptions(setup, server);
             await certificates.ReplaceAsync(cancellationToken);
         }
@@ -77,7 +98,13 @@ internal sealed record PanelConversion(string Config, string? FleetKey, string[]
         string? key = UseFleetKey(setup);
         string config = setup.Config.ToJsonString(ReadableJson.Options);
         OperatorDocument.ParseNew(new SealedText(config).Text, "The panel's Xray config");
-        return new PanelConversion(config, key, geoFiles, request.VpnPort ?? ports[0]) { FollowedFiles = certificates.Followed };
+        return new PanelConversion(config, key, geoFiles, request.VpnPort ?? ports[0])
+        {
+            FollowedFiles = certificates.Followed,
+            Reference = reference,
+            Hosts = hosts,
+            Branding = branding,
+        };
     }
 
     /// <summary>What the fleet will offer with it.</summary>

@@ -8,7 +8,7 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
     /// <summary>The option by which the operator agrees.</summary>
     public const string Option = "--replace-panel";
 
-    private const int MaxLines = 30;
+    private const int MaxLines = 100;
 
     /// <summary>What the checks have read; <c>null</c> if an earlier run has taken the ports, or the panel cannot be read.</summary>
     public (PanelSnapshot Snapshot, PanelConversion Conversion, PanelReview Review)? Content { get; private init; }
@@ -68,7 +68,15 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
         async Task<PanelPlan?> ReadAsync()
         {
             PanelSnapshot snapshot = await plan.TakeSnapshotAsync(cancellationToken);
-            var conversion = await PanelConversion.RunAsync(snapshot, plan.Workspace, server, request, obstacles, cancellationToken);
+            var conversion = await PanelConversion.RunAsync(
+                snapshot,
+                plan.Workspace,
+                service,
+                server,
+                request,
+                obstacles,
+                cancellationToken
+            );
             var review = new PanelReview(snapshot, conversion, request.Domain, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
             review.Losses.AddRange(isRepeated ? ["The panel's config replaces the fleet's, with any changes that you made to that."] : []);
             return plan with { Content = (snapshot, conversion, review) };

@@ -9,7 +9,7 @@ using NexaLoak.Orchestrator.Up.Preflight;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 
-/// <summary>Gives a panel's config the ports and addresses of its links and subscription URLs.</summary>
+/// <summary>Gives a panel's config the ports of its subscription URLs.</summary>
 internal static class PanelPorts
 {
     private static readonly int[] HttpsPorts = [FleetPorts.Vpn, 2096, 8443, 2083, 2053, 2087];
@@ -20,56 +20,32 @@ internal static class PanelPorts
     /// </summary>
     public static void AddSubscriptions(PanelSetup setup, ServerFacts server)
     {
-        if (setup.Subscription is { Listen: ['/', ..] socket })
-        {
-            setup.Losses.Add($"Old subscription URLs stop working until the proxy for {socket} leads to the fleet's subscription port.");
-            setup.Subscription = null;
-        }
-
         if (setup.Subscription is { } old)
         {
-            JsonObject inbound = SiteInbound("panel-subscriptions", old.Port, old.IsTls ? old.Certificate : null, old.Key);
-            setup.Config.Items("inbounds").Add((JsonNode)inbound.With("listen", ServerSettings.IsLocal(old.Listen) ? old.Listen : ""));
+            // The engine may not create the panel's socket, so systemd passes its connections on to a local port.
+            int port = old.IsSocket ? FreePort(Enumerable.Range(old.Port, 1_000)) : old.Port;
+            string listen =
+                old.IsSocket ? "127.0.0.1"
+                : ServerSettings.IsLocal(old.Listen) ? old.Listen
+                : "";
+            JsonObject inbound = SiteInbound("panel-subscriptions", port, old.IsTls ? old.Certificate : null, old.Key);
+            setup.Config.Items("inbounds").Add((JsonNode)inbound.With("listen", listen));
+            setup.Subscription = old with { Port = port };
+            if (ServerSettings.IsLocal(old.Listen))
+            {
+                setup.Notes.Add($"For old subscription URLs, each new server needs your reverse proxy, leading to {listen}, port {port}.");
+            }
         }
 
         if (!WebPort.In(setup.Config, vpnPort: 0, address: "").Any(port => port is { IsPublic: true, IsTls: true, HasSubscriptions: true }))
         {
-            Func<int, bool> isTaken = InboundPorts.In(setup.Config);
-            int port = HttpsPorts.Concat(Enumerable.Range(8444, 1_000)).First(one => !isTaken(one) && server.ListenerOn(one) is null);
+            int port = FreePort(HttpsPorts.Concat(Enumerable.Range(8444, 1_000)));
             setup.Config.Items("inbounds").Add((JsonNode)SiteInbound("subscriptions", port, "${tls}", "${tls}"));
             setup.Notes.Add($"New subscription URLs use TCP port {port}. Open it if the hosting company has a firewall.");
         }
-    }
 
-    /// <summary>Keeps the CDN, relay or reverse proxy through which the panel's links lead.</summary>
-    /// <param name="setup">The panel's setup.</param>
-    /// <param name="own">The fleet's name and the server's addresses.</param>
-    public static void AddEndpoints(PanelSetup setup, string[] own)
-    {
-        foreach (JsonObject inbound in setup.UserInbounds)
-        {
-            JsonObject[] endpoints = [.. setup.Endpoints.Where(one => one.Tag == inbound.Text("tag")).Select(one => one.Endpoint)];
-            Array.ForEach(endpoints, endpoint => Simplify(endpoint, inbound, own));
-            if (endpoints.DistinctBy(endpoint => endpoint.ToJsonString()).Count() is > 1 and var count)
-            {
-                setup.Losses.Add($"The panel lists the inbound {inbound["tag"]} under {count} hosts. Subscriptions keep only the first.");
-            }
-
-            // Behind a fallback, the outer inbound is the endpoint.
-            bool isFallback = setup.Inbounds.SelectMany(Fallbacks.Of).Any(fallback => Fallbacks.LeadsTo(fallback["dest"], inbound));
-            if (
-                endpoints is [var first, ..]
-                && (first["address"] is not null || (!isFallback && (first["port"] ?? first["security"]) is not null))
-            )
-            {
-                first["port"] ??= isFallback ? FleetPorts.Vpn : PortOf(inbound);
-                inbound.Part(FleetOptions.Key)["public"] = first;
-                string place = $"{first.Text("address") ?? "a proxy on each server"}, port {first["port"]}";
-                setup.Notes.Add(
-                    $"The links of the inbound {inbound["tag"]} keep leading through {place}, which the fleet does not manage."
-                );
-            }
-        }
+        int FreePort(IEnumerable<int> ports) =>
+            ports.First(port => !InboundPorts.In(setup.Config)(port) && server.ListenerOn(port) is null);
     }
 
     /// <summary>The public TCP ports, one of which becomes <c>vpn.port</c>. The best one is the first.</summary>
@@ -87,18 +63,6 @@ internal static class PanelPorts
         ];
 
     private static int PortOf(JsonObject inbound) => PortRange.Parse("tcp", $"{inbound["port"]}").FirstOrDefault()?.First ?? 0;
-
-    // Leaves what differs from a link to the inbound itself.
-    private static void Simplify(JsonObject endpoint, JsonObject inbound, string[] own)
-    {
-        (string Key, bool IsSame)[] settings =
-        [
-            ("address", own.Contains(endpoint.Text("address"), StringComparer.OrdinalIgnoreCase)),
-            ("port", $"{endpoint["port"]}" == $"{inbound["port"]}"),
-            ("security", endpoint.Text("security") == SecurityReader.SecurityOf(inbound)),
-        ];
-        Array.ForEach(Array.FindAll(settings, setting => setting.IsSame), setting => endpoint.Remove(setting.Key));
-    }
 
     private static JsonObject SiteInbound(string tag, int port, string? certificate, string key)
     {

@@ -42,8 +42,13 @@ internal sealed class PanelReview
                 .Where(one => one.Owner.IsServed(nowUnixMs) && one.Owner.HoldMs == 0)
                 .OrderBy(one => one.Owner.Devices > 0),
         ];
-        ReviewInbounds(access, testers);
-        ReviewSubscription(domain, testers.Select(one => one.Owner).FirstOrDefault(user => user.PanelToken.Length > 0), nowUnixMs);
+        AccessOffer offer = AccessOffer.Of(access)!;
+        var hosts = new HostReview(conversion.Hosts, offer, domain, user => snapshot.InFleet(user, nowUnixMs));
+        Losses.AddRange(hosts.Losses);
+        Notes.AddRange(hosts.Notes);
+        Probes.AddRange(hosts.Probes);
+        ReviewInbounds(access, offer, conversion, testers);
+        ReviewSubscription(domain, conversion.Reference);
     }
 
     /// <summary>What keeps working.</summary>
@@ -55,8 +60,8 @@ internal sealed class PanelReview
     /// <summary>What works differently.</summary>
     public List<string> Notes { get; }
 
-    /// <summary>A customer's link for each inbound, and a subscription URL, each with its name in messages.</summary>
-    public List<(string Name, string Link)> Probes { get; } = [];
+    /// <summary>Customers' links for each inbound, and a subscription URL.</summary>
+    public List<PanelProbe> Probes { get; } = [];
 
     private static string Some(IEnumerable<string> names) =>
         string.Join(", ", names.Take(MaxNames)) + (names.Count() > MaxNames ? $" and {names.Count() - MaxNames} more" : "");
@@ -78,10 +83,15 @@ internal sealed class PanelReview
         }
     }
 
-    private void ReviewInbounds(AccessSetup access, (PanelUser User, FleetUser Owner)[] testers)
+    private void ReviewInbounds(
+        AccessSetup access,
+        AccessOffer offer,
+        PanelConversion conversion,
+        (PanelUser User, FleetUser Owner)[] testers
+    )
     {
         var check = new OldLinkCheck(access);
-        IEnumerable<OfferedLink[]> firstPaths = AccessOffer.Of(access)!.Paths.Where(links => links[0].Number == 1);
+        IEnumerable<OfferedLink[]> firstPaths = offer.Paths.Where(links => links[0].Number == 1);
         foreach ((OfferedLink[] offered, JsonObject inbound) in firstPaths.Zip(_snapshot.Setup.UserInbounds))
         {
             if (offered[0] is not { Server: { } server, Inbound: var name })
@@ -90,7 +100,24 @@ internal sealed class PanelReview
                 continue;
             }
 
-            Kept.Add($"the links of the inbound {name} ({InboundReport.Summary(server)})");
+            if (!_snapshot.Users.Any(user => user.Inbounds.Any(granted => granted.Tag == inbound.Text("tag"))))
+            {
+                continue;
+            }
+
+            Kept.Add($"the saved links of the inbound {name} ({InboundReport.Summary(server)})");
+            PanelHost[] hosts = Array.FindAll(conversion.Hosts, host => host.Inbound == name);
+            if (hosts.Length == 0 && conversion.Reference is not null)
+            {
+                Notes.Add($"No sampled subscription of the panel lists the inbound {name}. The fleet's have a direct link to it.");
+            }
+
+            if (hosts.Any(host => host.IsOwn))
+            {
+                continue;
+            }
+
+            // No link of the panel can be tested on this server, so a direct one shows whether the inbound works.
             IEnumerable<ClientServer> links =
                 from tester in testers
                 from granted in tester.User.Inbounds
@@ -103,24 +130,23 @@ internal sealed class PanelReview
                     ServerName = link.ServerName == OldLinkCheck.AnyHost ? access.Names[0] : link.ServerName.Split(',')[0],
                     ShortId = link.ShortId.Split(',')[^1],
                 };
-            Probes.AddRange(links.Take(1).Select(link => ($"the link of the inbound {name}", ClientLinks.Of(link))));
+            Probes.AddRange(links.Take(1).Select(link => new PanelProbe($"a direct link to the inbound {name}", ClientLinks.Of(link))));
         }
     }
 
-    private void ReviewSubscription(string domain, FleetUser? user, long nowUnixMs)
+    private void ReviewSubscription(string domain, PanelReference? reference)
     {
-        if (_snapshot.Setup.Subscription?.Prefix(domain) is not { } prefix)
+        if (reference is null || _snapshot.Setup.Subscription is not { } listener)
         {
             return;
         }
 
-        Kept.Add($"the subscription URLs at {prefix}");
-        if (user is not null)
-        {
-            string token = _snapshot.SigningKey is { } key
-                ? SignedToken.Issue(user.Name, (nowUnixMs / TimeSpan.MillisecondsPerSecond) + 1, key)
-                : Uri.EscapeDataString(user.PanelToken);
-            Probes.Add(("the subscription URL", prefix + token));
-        }
+        string? prefix = listener.PublicPrefix(domain);
+        string urls = prefix is null ? $"that your proxy passes to {listener.Place}" : $"at {prefix}";
+        Kept.Add($"the subscription URLs {urls}, in the format that each app gets today");
+
+        // The usual recipes serve the panel under the same name as the links.
+        string token = reference.Samples[0].Url.Split('/')[^1];
+        Probes.Add(new PanelProbe("the subscription URL", $"{prefix ?? $"https://{domain}/{listener.Path.Trim('/')}/"}{token}"));
     }
 }

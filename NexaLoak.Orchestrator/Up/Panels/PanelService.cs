@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using Microsoft.AspNetCore.Http.Extensions;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 using NexaLoak.Orchestrator.Configuration;
@@ -8,7 +10,7 @@ namespace NexaLoak.Orchestrator.Up.Panels;
 /// <summary>A panel's unit or container on a server.</summary>
 /// <param name="Server">The server.</param>
 /// <param name="Description">As <c>inspect.sh</c> prints it: the kind, the manager and the name.</param>
-internal sealed record PanelService(ServerConnection Server, string Description) : IPanelFiles
+internal sealed record PanelService(ServerConnection Server, string Description) : IPanelFiles, IPanelNetwork
 {
     private const int BufferBytes = 64 << 10;
 
@@ -49,6 +51,28 @@ internal sealed record PanelService(ServerConnection Server, string Description)
         await sender.FinishAsync([], cancellationToken);
     }
 
+    public HttpMessageHandler ConnectTo(PanelSubscription listener)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            UseCookies = false,
+            AllowAutoRedirect = false,
+            ActivityHeadersPropagator = null,
+            ConnectCallback = async (_, cancellationToken) => await ConnectAsync(listener.Place, cancellationToken),
+        };
+
+        // The connection stays within the server, which SSH has authenticated.
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null;
+        return handler;
+    }
+
+    public async Task<IPAddress[]> ResolveAsync(string name, CancellationToken cancellationToken)
+    {
+        string lines = await Server.RunAsync($"look up {name}", Script("look_up", name), input: null, cancellationToken);
+        return [.. lines.Split('\n').Select(line => IPAddress.TryParse(line, out IPAddress? address) ? address : null).OfType<IPAddress>()];
+    }
+
     public async Task<string?> LocateAsync(string path, CancellationToken cancellationToken) =>
         (await Server.RunAsync($"find {path}", Script("locate", path), input: null, cancellationToken)).Trim().Split('\n')[^1]
             is ['/', ..] found
@@ -60,15 +84,31 @@ internal sealed record PanelService(ServerConnection Server, string Description)
         Server.RunAsync($"start {Kind}", Script("give_back", node), input: null, cancellationToken);
 
     /// <summary>Gives the ports to the node's engine. The server gives them back by itself, unless the test passes.</summary>
-    public async Task HandOverAsync(string node, Func<Task<bool>> test, CancellationToken cancellationToken)
+    public async Task HandOverAsync(string node, PanelSetup setup, Func<Task<bool>> test, CancellationToken cancellationToken)
     {
-        string script = Script("hand_over", SshConnection.Marker, node);
+        string[] forward = setup.Subscription is { IsSocket: true } old ? [old.Listen, $"{old.Port}"] : ["", ""];
+        string script = Script(["hand_over", SshConnection.Marker, node, .. forward, .. setup.Sockets]);
         await using PipedProcess handover = await Server.StartAsync($"take the ports of {Kind}", script, cancellationToken);
         using var verdict = new MemoryStream(await test() ? "keep\n"u8.ToArray() : []);
         if (await handover.FinishAsync([verdict], cancellationToken) is { ExitCode: not 0 } failed)
         {
             throw new OperatorException($"The handover on {Server.Host} did not end properly: {UpProgress.Printable(failed.Reason)}");
         }
+    }
+
+    private async Task<PipedProcess> ConnectAsync(string place, CancellationToken cancellationToken)
+    {
+        string script = Script("connect", SshConnection.Marker, place);
+        PipedProcess pipe = await Server.StartAsync($"connect to {place}", script, cancellationToken);
+        if ((await pipe.ReadUntilAsync("listener", cancellationToken)).AfterMarker is var state and not "open")
+        {
+            await pipe.DisposeAsync();
+            throw state is null
+                ? new IOException($"The connection to {Server.Host} was lost.")
+                : new SocketException((int)SocketError.ConnectionRefused);
+        }
+
+        return pipe;
     }
 
     private string Script(params string[] words) => ServerScripts.Panel(["panel", Manager, Name, .. words]);

@@ -13,9 +13,6 @@ internal sealed record PanelSetup(JsonObject Config, string AssetFolder)
     /// <summary>The inbounds to which the panel adds its users, and on which the fleet can serve them.</summary>
     public List<JsonObject> UserInbounds { get; } = [];
 
-    /// <summary>What the panel's links have instead of an inbound's own settings, in the form of <c>nexaloak.public</c>.</summary>
-    public List<(string Tag, JsonObject Endpoint)> Endpoints { get; } = [];
-
     /// <summary>The users' names in the fleet, by their names in the panel's engine, where the two differ.</summary>
     public Dictionary<string, string> Names { get; } = [];
 
@@ -30,23 +27,11 @@ internal sealed record PanelSetup(JsonObject Config, string AssetFolder)
 
     public IEnumerable<JsonObject> Inbounds => Config.Items("inbounds").OfType<JsonObject>();
 
+    /// <summary>The files of the Unix sockets on which inbounds listen.</summary>
+    public IEnumerable<string> Sockets =>
+        Inbounds.Select(inbound => $"{inbound["listen"]}".Split(',')[0]).Where(listen => listen.StartsWith('/'));
+
     /// <summary>Whether the fleet can serve its users on an inbound.</summary>
     public static bool IsSupported(JsonObject inbound) =>
         LinkRules.WhyNoAccount(inbound, PanelLinks.SeatFor(inbound), ServerEngine.LatestXray) is null;
-
-    /// <summary>Adds an endpoint. An empty value, or a port of 0, stands for the inbound's own.</summary>
-    public void AddEndpoint(string tag, string address, uint port, string security, string serverName = "", string host = "")
-    {
-        JsonObject endpoint = new JsonObject()
-            .With("address", First(address))
-            .With("port", port > 0 ? JsonValue.Create(port) : null)
-            .With("security", security is "tls" or "none" ? security : "")
-            .With("serverName", First(serverName))
-            .With("host", First(host));
-        Endpoints.Add((tag, endpoint));
-
-        // Marzban draws from a list, fills in variables such as {SERVER_IP}, and replaces a star with a random label.
-        static string First(string list) =>
-            list.Split(',')[0].Trim().Replace('*', 'a') is var name && Uri.CheckHostName(name) is not UriHostNameType.Unknown ? name : "";
-    }
 }

@@ -64,6 +64,16 @@ internal sealed record PanelSnapshot(string Archive, PanelSetup Setup, PanelUser
         }
     }
 
+    /// <summary>The last part of a user's subscription URL.</summary>
+    public string TokenOf(PanelUser user, long nowUnixMs) =>
+        SigningKey is { } key
+            ? SignedToken.Issue(user.Record.Name, (nowUnixMs / TimeSpan.MillisecondsPerSecond) + 1, key)
+            : Uri.EscapeDataString(user.Record.PanelToken);
+
+    /// <summary>The users whose links are in a user's subscription.</summary>
+    public PanelUser[] SharingUrlWith(PanelUser user) =>
+        SigningKey is null ? Array.FindAll(Users, one => one.Error is null && one.Record.PanelToken == user.Record.PanelToken) : [user];
+
     /// <summary>A user as the fleet will have it.</summary>
     public FleetUser InFleet(PanelUser user, long nowUnixMs) =>
         Quota.Judge(

@@ -14,14 +14,29 @@ internal sealed record PanelSubscription(string Listen, int Port, string Certifi
 {
     public bool IsTls => Certificate.Length > 0 && Key.Length > 0;
 
+    public bool IsSocket => Listen.StartsWith('/');
+
+    /// <summary>What precedes the token in customers' URLs, if the operator has set that; otherwise empty.</summary>
+    public string Url { get; init; } = "";
+
+    /// <summary>Where its own server reaches it: the socket's path, or an address and a port.</summary>
+    public string Place =>
+        IsSocket ? Listen
+        : IPAddress.TryParse(Listen, out IPAddress? address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
+            ? $"{new IPEndPoint(address, Port)}"
+        : $"{new IPEndPoint(IPAddress.Loopback, Port)}";
+
     /// <summary>The host name of a URL that the operator has set; empty for none.</summary>
     public static string HostOf(string url) =>
         Uri.TryCreate(url.Replace('*', 'a'), UriKind.Absolute, out Uri? parsed) ? parsed.IdnHost : "";
 
     /// <summary>The URL at this listener, without the token.</summary>
-    public string Prefix(string domain)
-    {
-        string host = ServerSettings.IsLocal(Listen) ? $"{IPAddress.Loopback}" : Host.NullIfEmpty() ?? domain;
-        return new UriBuilder(IsTls ? "https" : "http", host, Port, $"{Path.Trim('/')}/").Uri.AbsoluteUri;
-    }
+    public string Prefix(string domain) =>
+        new UriBuilder(IsTls ? "https" : "http", Host.NullIfEmpty() ?? domain, Port, $"{Path.Trim('/')}/").Uri.AbsoluteUri;
+
+    /// <summary>The same as customers have it; <c>null</c> if only the operator's reverse proxy knows it.</summary>
+    public string? PublicPrefix(string domain) =>
+        HostOf(Url).Length > 0 ? $"{Url.Replace('*', 'a').TrimEnd('/')}/"
+        : ServerSettings.IsLocal(Listen) ? null
+        : Prefix(domain);
 }

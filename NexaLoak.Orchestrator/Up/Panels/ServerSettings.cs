@@ -93,6 +93,7 @@ internal static partial class ServerSettings
             RealityTarget.Of(inbound) is { } target
             && (IsLocal(target.Split(':')[0]) || target.All(char.IsAsciiDigit))
             && RealityTarget.InboundOf(setup.Config, inbound) is null
+            && target.Split(':')[^1] != $"{setup.Subscription?.Port}"
         )
         {
             setup.Notes.Add($"The inbound {inbound["tag"]} needs the site at {target}, which other servers lack. Change it to ${{site}}.");

@@ -56,7 +56,10 @@ internal static class XuiSetup
                 Setting("subKeyFile"),
                 host,
                 Setting("subPath", "sub")
-            );
+            )
+            {
+                Url = Setting("subURI"),
+            };
         }
 
         return setup;
@@ -96,26 +99,6 @@ internal static class XuiSetup
         }
 
         setup.Config.Items("inbounds").Add((JsonNode)inbound);
-        JsonElement[] hosts =
-        [
-            .. database.Rows("hosts", "inbound_id", row.Exact("id")).Reverse().Where(host => host.Flag("isDisabled") != true),
-        ];
-        foreach (JsonElement host in hosts)
-        {
-            setup.AddEndpoint(
-                tag,
-                host.Exact("address"),
-                host.Amount("port"),
-                host.Keyword("security"),
-                host.Exact("sni"),
-                host.Exact("hostHeader")
-            );
-        }
-
-        foreach (JsonElement proxy in hosts.Length > 0 ? [] : row.Nested("streamSettings").List("externalProxy"))
-        {
-            setup.AddEndpoint(tag, proxy.Exact("dest"), proxy.Amount("port"), proxy.Keyword("forceTls"));
-        }
     }
 
     // Old versions give all users of Shadowsocks 2022 the inbound's own key, which stops working once it has a client.

@@ -26,9 +26,18 @@ internal static class ImmediateConfig
             Files = await GeoUploads.SendAsync(node, GeoNames.In(config, "The VPN config"), directory, cancellationToken),
         };
         VpnTemplateUpdateResponse update = await node.CallAsync(VpnOperations.SetTemplate, request, cancellationToken);
-        if (await node.CallAsync(VpnRolloutOperations.Get, new(), cancellationToken) is not { Change: null, RolledBack: null })
+        try
         {
             await node.CallAsync(VpnRolloutOperations.Force, new(), cancellationToken);
+        }
+        catch (OperatorException error) when (error.Error == ApiError.Conflict)
+        {
+            // There is nothing to force if the config needed no rollout, or that has ended by itself.
+            VpnRolloutResponse rollout = await node.CallAsync(VpnRolloutOperations.Get, new(), cancellationToken);
+            if (rollout.StableRevision?.Split(' ')[0] != $"{update.Version}")
+            {
+                throw;
+            }
         }
 
         return update;

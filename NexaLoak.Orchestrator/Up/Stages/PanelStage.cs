@@ -2,6 +2,8 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -34,7 +36,12 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
             progress.Detail($"the fleet has {first.Total - first.Skipped.Count} of the {Plural.Of(first.Total, "user")} of {Kind}");
             await SetConfigAsync(conversion, cancellationToken);
             await FollowCertificatesAsync(conversion, cancellationToken);
-            await HandOverAsync(review.Probes, cancellationToken);
+            if (conversion.Branding is not { Title: null, SupportUrl: null })
+            {
+                await node.CallAsync(BrandingOperations.Update, conversion.Branding, cancellationToken);
+            }
+
+            await HandOverAsync(snapshot.Setup, conversion.Reference, review.Probes, cancellationToken);
         }
 
         UserImportResponse last = await CopyUsersAsync(await panel.TakeSnapshotAsync(cancellationToken), cancellationToken);
@@ -81,31 +88,19 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
         }
     }
 
-    private async Task HandOverAsync(List<(string Name, string Link)> probes, CancellationToken cancellationToken)
+    private static bool IsUsable(string result) => result is LinkTest.Works or LinkTest.Untrusted;
+
+    private async Task HandOverAsync(
+        PanelSetup setup,
+        PanelReference? reference,
+        List<PanelProbe> probes,
+        CancellationToken cancellationToken
+    )
     {
-        string[] before = await TestAsync(probes, results => results.All(IsUsable), cancellationToken);
-        (string Name, string Link)[] working = [.. probes.Where((_, index) => IsUsable(before[index]))];
-        if (probes.Any(IsVpnLink) && !working.Any(IsVpnLink))
-        {
-            throw new OperatorException(
-                $"No customer's link loads a page through {Kind}, so a takeover could not be tested, and the panel keeps its ports. "
-                    + "Check that its Xray runs, and that the server reaches the Internet."
-            );
-        }
-
-        foreach ((string name, _) in probes.Except(working))
-        {
-            progress.Detail($"{name} is not tested, because that test does not pass with {Kind} either");
-        }
-
-        before = Array.FindAll(before, IsUsable);
+        (PanelProbe[] working, string[] before) = await TestPanelAsync(probes, cancellationToken);
         string[] failed = [];
         progress.Detail($"stopping {Kind}, and taking its ports");
-        await panel.Service.HandOverAsync(
-            Server,
-            async () => (failed = Worse(await TestAsync(working, results => Worse(results) is [], cancellationToken))) is [],
-            cancellationToken
-        );
+        await panel.Service.HandOverAsync(Server, setup, TestFleetAsync, cancellationToken);
         if (failed.Length > 0)
         {
             throw new OperatorException(
@@ -118,19 +113,77 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
             $"the fleet serves. Tested as a customer: {Words.List([.. working.Select(probe => probe.Name).DefaultIfEmpty("nothing")])}"
         );
 
+        async Task<bool> TestFleetAsync()
+        {
+            failed = Worse(await TestAsync(working, results => Worse(results) is [], cancellationToken));
+            if (failed is [] && reference is not null && await FindSubscriptionErrorAsync(setup, reference, cancellationToken) is { } error)
+            {
+                failed = [$"the subscriptions at {setup.Subscription!.Place} ({error.TrimEnd('.')})"];
+            }
+
+            return failed is [];
+        }
+
         string[] Worse(string[] after) =>
             [.. working.Where((_, index) => after[index] != LinkTest.Works && after[index] != before[index]).Select(probe => probe.Name)];
+    }
 
-        static bool IsUsable(string result) => result is LinkTest.Works or LinkTest.Untrusted;
-        static bool IsVpnLink((string, string Link) probe) => !probe.Link.StartsWith("http", StringComparison.Ordinal);
+    /// <returns>The probes that work while the panel serves, and their results.</returns>
+    private async Task<(PanelProbe[], string[])> TestPanelAsync(List<PanelProbe> probes, CancellationToken cancellationToken)
+    {
+        string[] results = await TestAsync(probes, results => results.All(IsUsable), cancellationToken);
+        PanelProbe[] working = [.. probes.Where((_, index) => IsUsable(results[index]))];
+        if (probes.Any(probe => probe.IsVpnLink) && !working.Any(probe => probe.IsVpnLink))
+        {
+            throw new OperatorException(
+                $"No customer's link loads a page through {Kind}, so a takeover could not be tested, and the panel keeps its ports. "
+                    + "Check that its Xray runs, and that the server reaches the Internet."
+            );
+        }
+
+        string[] broken =
+        [
+            .. probes.Except(working).Where(probe => working.Any(old => old.Link == probe.Replaces)).Select(one => one.Name),
+        ];
+        if (broken.Length > 0)
+        {
+            throw new OperatorException(
+                $"Customers would lose access at their next update, so {Kind} keeps its ports: {Words.List(broken)} loads no page, "
+                    + "although the panel's own link does. Remove the differences that the plan names from the panel's host, and try again."
+            );
+        }
+
+        foreach ((PanelProbe probe, string result) in probes.Zip(results).Where(one => !IsUsable(one.Second)))
+        {
+            string why = result == LinkTest.Untested ? "the test client cannot use it" : $"it does not work with {Kind} either";
+            progress.Detail($"{probe.Name} is not tested, because {why}");
+        }
+
+        return (working, Array.FindAll(results, IsUsable));
+    }
+
+    // The link tests cannot reach a local listener or a Unix socket.
+    private async Task<string?> FindSubscriptionErrorAsync(PanelSetup setup, PanelReference reference, CancellationToken cancellationToken)
+    {
+        using HttpClient http = PanelAnswer.CreateClient(panel.Service.ConnectTo(setup.Subscription!));
+        return await Polling.UntilAsync(FetchAsync, error => error is null, TestTimeout, cancellationToken, RetryMs);
+
+        async Task<string?> FetchAsync()
+        {
+            try
+            {
+                await PanelAnswer.FetchAsync(http, reference.Samples[0].Url, SubscriptionQuery.OwnAgent, cancellationToken);
+                return null;
+            }
+            catch (Exception error) when (error is HttpRequestException or InvalidDataException)
+            {
+                return error.Message;
+            }
+        }
     }
 
     // Either engine may still be starting.
-    private Task<string[]> TestAsync(
-        IEnumerable<(string, string Link)> probes,
-        Predicate<string[]> isDone,
-        CancellationToken cancellationToken
-    )
+    private Task<string[]> TestAsync(IEnumerable<PanelProbe> probes, Predicate<string[]> isDone, CancellationToken cancellationToken)
     {
         return Polling.UntilAsync(TestOnceAsync, isDone, TestTimeout, cancellationToken, RetryMs);
 

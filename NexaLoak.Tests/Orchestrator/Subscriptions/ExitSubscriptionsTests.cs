@@ -66,6 +66,25 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
         AssertNone(new SubscriptionQuery("another"));
     }
 
+    [Test]
+    public async Task At_a_replaced_panels_URL_an_app_gets_only_an_answer_in_the_format_that_it_kept()
+    {
+        const string Config = """
+            {
+              "nexaloak": { "panelUrls": { "formats": { "Happ": "links" } } },
+              "inbounds": [{ "port": 443, "protocol": "vless" }],
+              "outbounds": [{ "protocol": "freedom" }]
+            }
+            """;
+        await ServeOnceAsync(Anna, "signed-by-another-panel");
+        var happ = new SubscriptionQuery("signed-by-another-panel") { Agent = "Happ/3.5.0" };
+        AssertNone(happ);
+
+        Know(Anna, config: Config);
+
+        Assert.That(await _subscriptions.FindAsync(happ, default), Is.EqualTo(Links));
+    }
+
     [TestCaseSource(nameof(Invalid))]
     public async Task Not_for_a_user_who_is(FleetUser? changed)
     {
@@ -195,14 +214,14 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
         _answer = null;
     }
 
-    private void Know(FleetUser? user, ulong configVersion = 1) =>
+    private void Know(FleetUser? user, ulong configVersion = 1, string config = "{}") =>
         _state.Show(
             FleetSnapshotCodec.Encode(
                 new FleetView(
                     1,
                     FleetData.Empty with
                     {
-                        Vpn = new VpnDocument { Version = configVersion, Text = "{}" },
+                        Vpn = new VpnDocument { Version = configVersion, Text = config },
                     }
                 )
             ),

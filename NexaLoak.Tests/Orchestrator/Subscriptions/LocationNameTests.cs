@@ -33,7 +33,7 @@ public sealed class LocationNameTests
     [Test]
     public void Links_of_one_location_can_be_told_apart() =>
         Assert.That(
-            DefaultEntries.Of(1)[..6].Select(Locations.TitleOf).Select(new UniqueTitles().Add),
+            DefaultEntries.Of(1)[..6].Select(entry => Locations.TitleOf(entry, "anna")).Select(new UniqueTitles().Add),
             Is.EqualTo(["Server 1", "Server 1 XHTTP", "Server 1 (2)", "Server 1 reserve", "Server 1 Hysteria2 reserve", "Any server"])
         );
 

@@ -4,6 +4,9 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Tests.Orchestrator.Users;
 using NUnit.Framework;
@@ -36,33 +39,54 @@ public sealed class PanelConversionTests
             conversion.Config,
             Does.Contain("wireguard").And.Contain("${reality}").And.Not.Contain("5f1c8a52").And.Not.Contain(".pem")
         );
-        Assert.That(review.Probes.Select(probe => probe.Link), Has.One.Contains("=reality").And.One.Contains("=ws").And.One.Contains(url));
+        Assert.That(
+            review.Probes.Where(probe => probe.Replaces is null).Select(probe => probe.Link),
+            Has.One.Contains("=reality").And.One.Contains("=ws").And.One.Contains(url)
+        );
     }
 
     [Test]
-    public async Task An_inbound_that_a_user_did_not_have_stays_closed_to_that_user()
+    public async Task An_inbound_that_a_user_did_not_have_is_closed_only_to_that_user()
     {
         using var panel = new SamplePanel(PanelSearch.Marzban, "INSERT INTO exclude_inbounds_association VALUES(2, 'VLESS WS TLS');");
 
         (PanelSnapshot snapshot, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
 
-        Assert.That(conversion.Config, Does.Contain("${user:vless-ws-tls}"));
-        Assert.That(snapshot.Groups.Keys, Is.EquivalentTo(["anna", "cora"]));
+        Assert.That(conversion.Config, Does.Contain("${user:!no-vless-ws-tls}"));
+        Assert.That(snapshot.Groups.Keys, Is.EquivalentTo(["ben"]));
         Assert.That(review.Losses, Is.Empty);
+        Assert.That(LinksOf(new UserRecord { Name = "new" }), Is.EqualTo(2));
+        Assert.That(LinksOf(new UserRecord { Name = "ben", Groups = snapshot.Groups["ben"] }), Is.EqualTo(1));
+
+        int LinksOf(UserRecord user) => AccessOffer.Of(conversion.ToAccess(SamplePanel.Domain))!.For(FleetUser.From(user)).Length;
     }
 
-    [TestCase("hysteria", """{ "version": 2, "clients": [] }""", Quic, "hysteria2://annas-auth@")]
-    [TestCase("shadowsocks", Shadowsocks + """, "clients": [] }""", "{}", $"ss://{ProtocolImportTests.Aes256}:")]
-    public async Task The_fleet_manages_and_tests_the_other_protocols(string protocol, string settings, string stream, string link)
+    [Test]
+    public async Task An_inbound_that_few_users_had_stays_closed_to_all_others()
+    {
+        const string Excluded = "INSERT INTO exclude_inbounds_association VALUES(2, 'VLESS WS TLS'), (3, 'VLESS WS TLS');";
+        using var panel = new SamplePanel(PanelSearch.Marzban, Excluded);
+
+        (PanelSnapshot snapshot, PanelConversion conversion, _) = await panel.ReadAsync();
+
+        Assert.That(conversion.Config, Does.Contain("${user:vless-ws-tls}"));
+        Assert.That(snapshot.Groups.Keys, Is.EquivalentTo(["anna"]));
+    }
+
+    [TestCase("hysteria", """{ "version": 2, "clients": [] }""", Quic, "hysteria2://NAMEs-auth@")]
+    [TestCase("shadowsocks", Shadowsocks + """, "clients": [] }""", "{}", $"ss://{ProtocolImportTests.Aes256}:SERVER:KEY@")]
+    public async Task The_fleet_manages_and_tests_the_other_protocols(string protocol, string settings, string stream, string account)
     {
         string changes = $"UPDATE clients SET auth = email || 's-auth', password = '{ProtocolImportTests.UserKey[..40]}' || id || 'AA=';";
         using var panel = new SamplePanel(PanelSearch.Xui, changes + SetSecondInbound(protocol, settings, stream));
+        account = account.Replace("SERVER", Uri.EscapeDataString(ProtocolImportTests.ServerKey), StringComparison.Ordinal);
+        panel.Subscriptions.Links[1] = $"{account}{SamplePanel.Domain}:8443#Other";
 
         (PanelSnapshot snapshot, _, PanelReview review) = await panel.ReadAsync();
 
         Assert.That(review.Losses, Is.Empty);
         Assert.That(UnmanagedInbound.In(snapshot.Setup.Config), Is.Empty);
-        Assert.That(review.Probes.Select(probe => probe.Link), Has.One.StartsWith(link));
+        Assert.That(review.Probes.Where(probe => probe.Replaces is null).Select(probe => probe.Link), Has.One.EndsWith("#Other"));
     }
 
     [TestCase("shadowsocks", Shadowsocks + " }", ProtocolImportTests.ServerKey)]

@@ -35,6 +35,8 @@ internal sealed class SamplePanel : IPanelFiles, IDisposable
     /// <summary>Its files, by their names without a directory.</summary>
     public Dictionary<string, byte[]> Files { get; } = [];
 
+    public SampleSubscriptions Subscriptions { get; } = new();
+
     /// <summary>Whether only its container has them.</summary>
     public bool IsContained { get; init; }
 
@@ -55,7 +57,8 @@ internal sealed class SamplePanel : IPanelFiles, IDisposable
         var server = new ServerFacts("h1", "address 203.0.113.1\nlistener 2096 x-ui\nend");
         var obstacles = new Obstacles();
         PanelSnapshot snapshot = await PanelSnapshot.TakeAsync(_kind, workspace, server, default);
-        PanelConversion conversion = await PanelConversion.RunAsync(snapshot, workspace, server, new([], Domain), obstacles, default);
+        Subscriptions.Users = snapshot.Users;
+        var conversion = await PanelConversion.RunAsync(snapshot, workspace, Subscriptions, server, new([], Domain), obstacles, default);
         obstacles.RequireNone();
         return (snapshot, conversion, new PanelReview(snapshot, conversion, Domain, PanelSamples.Now));
     }

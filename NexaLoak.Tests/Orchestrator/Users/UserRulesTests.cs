@@ -31,6 +31,10 @@ public sealed class UserRulesTests
         Assert.That(Matches(item, Anna with { Groups = groups }), Is.EqualTo(matches));
 
     [Test]
+    public void A_rule_for_the_users_outside_a_group_is_refused() =>
+        Assert.That(() => Matches("${user:!trial}", Anna), Throws.Exception.With.Message.Contains("Put a rule for that group before"));
+
+    [Test]
     public void A_name_matches_a_user_who_is_added_later_whatever_changes_afterwards()
     {
         var fleet = new CountingFleet();
@@ -78,6 +82,8 @@ public sealed class UserRulesTests
     [TestCase("vip", "", "all", true)]
     [TestCase("vip", "", "vip", false)]
     [TestCase("vip", "", "", false)]
+    [TestCase("", "guest", "members", false)]
+    [TestCase("guest", "", "members", true)]
     [TestCase("", "trial", "all", false)]
     [TestCase("trial", "", "all", true)]
     [TestCase("", "routed", "all", true)]
@@ -128,7 +134,8 @@ public sealed class UserRulesTests
                 {
                   "inbounds": [
                     { "tag": "all", "port": 443, "protocol": "vmess", "settings": { "clients": [{ "id": "${user}" }] } },
-                    { "tag": "vip", "port": 444, "protocol": "vmess", "settings": { "clients": [{ "id": "${user:vip}" }] } }
+                    { "tag": "vip", "port": 444, "protocol": "vmess", "settings": { "clients": [{ "id": "${user:vip}" }] } },
+                    { "tag": "members", "port": 445, "protocol": "vmess", "settings": { "clients": [{ "id": "${user:!guest}" }] } }
                   ],
                   "outbounds": [{ "tag": "direct", "protocol": "freedom" }, { "tag": "block", "protocol": "blackhole" }],
                   "routing": { "rules": [{ "user": ["{{blocked}}"], "outboundTag": "block" }] }

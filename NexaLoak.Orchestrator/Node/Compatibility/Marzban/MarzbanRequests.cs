@@ -93,7 +93,7 @@ internal static class MarzbanRequests
                 : null;
     }
 
-    // Naming an inbound that is reserved for a group adds the user to that group.
+    // Naming an inbound that is reserved for a group adds the user to that group, and takes the user out of one that it refuses.
     private static string[]? GroupsFor(JsonObject wanted, FleetUser user, IReadOnlyList<MarzbanInbound> inbounds)
     {
         string[] missing =
@@ -105,6 +105,9 @@ internal static class MarzbanRequests
                 && tags.Any(tag => tag?.ToString() == inbound.Tag)
             select inbound.Groups[0],
         ];
-        return missing.Length == 0 ? null : [.. user.Groups.Split(',', StringSplitOptions.RemoveEmptyEntries), .. missing];
+        IEnumerable<string> kept = user
+            .Groups.Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Where(group => !missing.Contains($"{FleetUser.Outside}{group}"));
+        return missing.Length == 0 ? null : [.. kept, .. missing.Where(group => !group.StartsWith(FleetUser.Outside))];
     }
 }

@@ -4,6 +4,7 @@ import base64
 import ipaddress
 import json
 import signal
+import socket
 import sqlite3
 import ssl
 import subprocess
@@ -58,8 +59,18 @@ def connect(path):
     return connection
 
 
-def serve(port, chain, key, find_links):
-    """Serves find_links(host, path) over HTTPS in the background."""
+class UnixServer(ThreadingHTTPServer):
+    address_family = socket.AF_UNIX
+
+    def server_bind(self):
+        path = Path(self.server_address)
+        path.unlink(missing_ok=True)
+        self.socket.bind(self.server_address)
+        path.chmod(0o666)
+
+
+def serve(place, chain, key, find_links, headers):
+    """Serves find_links(host, path) in the background: over HTTPS on a port, or over HTTP on a Unix socket."""
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
@@ -70,16 +81,21 @@ def serve(port, chain, key, find_links):
             self.send_header("Content-Length", str(len(body)))
             if links:
                 self.send_header("Subscription-Userinfo", "upload=0; download=0; total=0; expire=0")
+                for name, value in headers.items():
+                    self.send_header(name, value)
             self.end_headers()
             self.wfile.write(body)
 
         def log_message(self, *_):
             """Keeps tokens out of the journal, which tests search for secrets."""
 
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-    context.load_cert_chain(chain, key)
-    server = ThreadingHTTPServer(("", port), Handler)
-    server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
+    if isinstance(place, str):
+        server = UnixServer(place, Handler)
+    else:
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+        context.load_cert_chain(chain, key)
+        server = ThreadingHTTPServer(("", place), Handler)
+        server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
     threading.Thread(target=server.serve_forever, daemon=True).start()
 
 

@@ -33,10 +33,10 @@ internal sealed class ClientPathTests
             Is.EqualTo(
                 "vless://@cdn.test:8443?encryption=none&security=tls&type=ws&path=/p?ed=2048&host=host.test"
                     + "&fm={'tcp':[{'type':'fragment','settings':{'packets':'tlshello','length':'10-20','delay':'5'}}]}"
-                    + "&sni=sni.test&alpn=h2&fp=safari#"
+                    + "&sni=sni.test&alpn=h2&fp=safari&fragment=10-20,5,tlshello#"
             )
         );
-        Assert.That(Locations.TitleOf(links[0] with { Location = "Oslo" }), Is.EqualTo("Oslo fast"));
+        Assert.That(Locations.TitleOf(links[0] with { Location = "Oslo" }, "anna"), Is.EqualTo("Oslo fast"));
         Assert.That(links.Select(link => link.IsReserve), Is.EqualTo([true, false]));
         Assert.That(ClientLinks.Of(links[1]), Is.EqualTo(ClientLinks.Of(Links(Config(WebSocket)).Single())));
     }

@@ -39,8 +39,7 @@ internal sealed class PanelCredentials
     {
         _lost.ForEach(loss => user.Lose(true, loss));
         UserRecord record = user.Record;
-        string first =
-            ProtocolCredentials.Protocols.Prepend("vless").Select(_kept.GetValueOrDefault).OfType<string>().FirstOrDefault()
+        string first = ProtocolCredentials.Protocols.Prepend("vless").Select(_kept.GetValueOrDefault).OfType<string>().FirstOrDefault()
             ?? throw new FormatException("there is no VLESS, VMess, Trojan, Shadowsocks or Hysteria2 credential");
 
         // A user with only a password gets the same UUID in every import.

@@ -26,14 +26,15 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
     /// <inheritdoc/>
     public async Task<Subscription?> FindAsync(SubscriptionQuery query, CancellationToken cancellationToken)
     {
+        // Read before the call, so that a change during the call invalidates the entry.
+        FleetData before = state.View.Fleet;
+        FleetUser? known = before.Users.Find(query.Token, Now);
+
         // The network is not part of the key: a phone changes networks, and any order of the servers is better than none.
-        SubscriptionFormat? form = SubscriptionForms.For(query);
+        SubscriptionFormat? form = SubscriptionForms.For(PanelUrls.For(query.Token, known, before)?.Apply(query) ?? query);
         string variant = form?.Form is SubscriptionForm.Page ? $"{query.Language}/{ClientSystem.Of(query.Agent)?.Name}" : "";
         string key = $"{query.Token}/{form}/{variant}";
         string origin = $"{query.Host}/{query.Network}/{query.Country}/{query.MayNeedIpv6}";
-
-        // Read before the call, so that a change during the call invalidates the entry.
-        FleetData before = state.View.Fleet;
         if (
             cache.Find(key) is { } entry
             && entry.Origin == origin
@@ -50,7 +51,6 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
             return fallback;
         }
 
-        FleetUser? known = before.Users.Find(query.Token, Now);
         Subscription? answer;
         try
         {

@@ -45,7 +45,7 @@ internal static class Locations
     }
 
     /// <summary>The title of an entry. Each format numbers the repeated ones.</summary>
-    public static string TitleOf(ClientServer entry)
+    public static string TitleOf(ClientServer entry, string user)
     {
         string transport = entry.Network switch
         {
@@ -54,6 +54,7 @@ internal static class Locations
             _ => $" {entry.Network.ToUpperInvariant()}",
         };
         string location = entry.Location.Length > 0 ? entry.Location : Anywhere;
-        return entry.Source.TitleAt(location) ?? location + (entry.IsIpv6 ? " IPv6" : "") + transport + (entry.IsReserve ? " reserve" : "");
+        return entry.Source.TitleAt(location, user)
+            ?? location + (entry.IsIpv6 ? " IPv6" : "") + transport + (entry.IsReserve ? " reserve" : "");
     }
 }

@@ -59,6 +59,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
                 entry.With(user.LinkSettings) with
                 {
                     Id = user.CredentialFor(entry.CredentialKind),
+                    Title = entry.Title.Replace(ClientPath.UserName, user.Name, StringComparison.Ordinal),
                     ReachesIpv6 = hasIpv6,
                 }
             ),
@@ -75,6 +76,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
             configurator.Fill(OperatorDocument.Parse(config.Text, "the VPN config"), node, names),
             user with
             {
+                Name = ClientPath.UserName,
                 LinkSettings = LinkSettings.None,
             },
             node.Address,

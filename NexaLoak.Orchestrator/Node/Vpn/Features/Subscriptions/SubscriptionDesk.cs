@@ -26,7 +26,8 @@ internal sealed class SubscriptionDesk(
     /// <summary>How often apps are asked to update. A ban or a crash comes without warning, and the header allows no less.</summary>
     public const int UpdateHours = 1;
 
-    private const int TitleLength = 25;
+    /// <summary>How much of the title apps show.</summary>
+    public const int TitleLength = 25;
 
     // What apps show of it.
     private const int AnnouncementLength = 200;
@@ -47,7 +48,8 @@ internal sealed class SubscriptionDesk(
             ?? PanelTokens.Find(fleet.Users, query.Token, secrets.Read, now);
         return user is null ? null
             : ServerAssignment.IsMeant(query) ? await assignment.FindAsync(user, query, cancellationToken).ConfigureAwait(false)
-            : SubscriptionForms.For(query) is { } form ? Write(Disclosure.ToSubscription(fleet, user.Number), user, query, form, now)
+            : SubscriptionForms.For(PanelUrls.For(query.Token, user, fleet)?.Apply(query) ?? query) is { } form
+                ? Write(Disclosure.ToSubscription(fleet, user.Number), user, query, form, now)
             : null;
     }
 
@@ -65,7 +67,9 @@ internal sealed class SubscriptionDesk(
             .. fleet.Containment.IsOn ? [] : ways.ByName(order, fleet, user),
         ];
         IReadOnlyList<ClientServer> all =
-            [.. CdnWays.Add(direct, order, fleet.Names.Proxied).Select(entry => entry with { Title = Locations.TitleOf(entry) })];
+        [
+            .. CdnWays.Add(direct, order, fleet.Names.Proxied).Select(entry => entry with { Title = Locations.TitleOf(entry, user.Name) }),
+        ];
         bool hasAccess = user.IsServed(now) && all.Count > 0;
         string WhyNot() => !user.IsServed(now) ? StateOf(user, fleet.Traffic, now)
             : fleet.Containment.IsOn && order.Count == 0 ? Waiting
@@ -117,6 +121,11 @@ internal sealed class SubscriptionDesk(
         if (fleet.Branding.SupportUrl.Length > 0)
         {
             headers["support-url"] = fleet.Branding.SupportUrl;
+        }
+
+        foreach ((string name, string value) in PanelUrls.For(query.Token, user, fleet)?.Headers ?? [])
+        {
+            headers[name] = value;
         }
 
         if (form is SubscriptionForm.Page)

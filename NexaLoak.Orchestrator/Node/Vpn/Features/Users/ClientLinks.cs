@@ -43,6 +43,9 @@ internal static class ClientLinks
         ("extra", server.Extra), ("fm", server.ClientMask), ("sni", server.ServerName), ("alpn", string.Join(',', server.Alpn)),
         ("fp", server.Security == "none" ? "" : server.Fingerprint), ("pbk", server.PublicKey), ("sid", server.ShortId),
         ("flow", server.Flow),
+
+        // Marzban's spelling, for the apps that do not read "fm".
+        ("fragment", server.Fragment?.ToText() ?? ""),
     ];
 
     private static (string Key, string Value)[] HysteriaValues(ClientServer server) =>

@@ -190,7 +190,8 @@ internal sealed record ClientServer
                 {
                     string name = inbound.Text("tag") is { Length: > 0 } tag ? tag : $"{servers.Count + 1}";
                     string numbered = servers.Count == 0 ? title : $"{title} {name}{(path.Number > 1 ? $" {path.Number}" : "")}";
-                    servers.Add(server with { Id = user.CredentialFor(server.CredentialKind), Title = path.TitleAt(title) ?? numbered });
+                    string own = path.TitleAt(title, user.Name) ?? numbered;
+                    servers.Add(server with { Id = user.CredentialFor(server.CredentialKind), Title = own });
                 }
             }
         }

@@ -35,7 +35,9 @@ internal sealed class KeptAccess(JsonObject root, FleetUsers users, long nowUnix
     public bool AllowsQuic(string label) => _quic.All(inbound => Allows(label, inbound));
 
     private static bool Admits(IEnumerable<string> groups, string[] marks) =>
-        groups.Any(group => group.Length == 0 || marks.Contains(group));
+        groups.Any(group =>
+            group is [FleetUser.Outside, .. var other] ? !marks.Contains(other) : group.Length == 0 || marks.Contains(group)
+        );
 
     // A multiplexed connection makes new requests under its old label, so it would evade a new block, or keep a route that was taken away.
     private bool Loses(string[] before, string[] after, string inbound) =>

@@ -41,6 +41,13 @@ internal static class UserRules
         {
             IReadOnlyList<string> items = ItemsOf(rule);
             string[] groups = [.. items.Select(GroupOf).OfType<string>()];
+            if (groups.Any(group => group.StartsWith(FleetUser.Outside)))
+            {
+                throw OperatorException.Invalid(
+                    $"{rule.GetPath()}: a rule cannot match the users outside a group. Put a rule for that group before one for ${{user}}."
+                );
+            }
+
             string[] marks = [.. groups.Select(UserLabel.MarkOf), .. items.Intersect(tagged).Select(RuleTags.Of)];
             if (marks.Length == 0)
             {

@@ -3,6 +3,7 @@ using Google.Protobuf;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
@@ -15,6 +16,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -145,7 +147,11 @@ internal sealed class VpnTemplateService(
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
         }
 
-        if (root.Items("inbounds").OfType<JsonObject>().Any(NeedsVersion6))
+        if (
+            root.Items("inbounds").OfType<JsonObject>().Any(NeedsVersion6)
+            || FleetOptions.Find(root, PanelUrls.Key) is not null
+            || Placeholders.In(text).Any(name => Placeholders.GroupIn(name) is [FleetUser.Outside, ..])
+        )
         {
             await requests.WaitForVersionAsync(6, cancellationToken);
         }

@@ -44,7 +44,7 @@ class Panel:
     def listen(self):
         for prefix, find_links in (("web", lambda *_: []), ("sub", self.links)):
             port, chain, key = (self.settings[prefix + name] for name in ("Port", "CertFile", "KeyFile"))
-            stand_in.serve(int(port), chain, key, find_links)
+            stand_in.serve(int(port), chain, key, find_links, {"Profile-Update-Interval": "12"})
 
     def links(self, host, path):
         return [

@@ -52,7 +52,9 @@ class Panel:
         return engine
 
     def listen(self):
-        stand_in.serve(int(self.env["UVICORN_PORT"]), self.env["UVICORN_SSL_CERTFILE"], self.env["UVICORN_SSL_KEYFILE"], self.links)
+        place = self.env.get("UVICORN_UDS") or int(self.env["UVICORN_PORT"])
+        headers = {"support-url": "https://t.me/", "profile-title": "base64:U3Vic2NyaXB0aW9u", "profile-update-interval": "12"}
+        stand_in.serve(place, self.env.get("UVICORN_SSL_CERTFILE"), self.env.get("UVICORN_SSL_KEYFILE"), self.links, headers)
 
     def subscriber(self, path):
         match = re.fullmatch(rf"/{self.env.get('XRAY_SUBSCRIPTION_PATH', 'sub')}/([\w-]+)([\w-]{{10}})/?", path)
@@ -75,11 +77,17 @@ class Panel:
         query = {"security": stream["security"], "type": stream["network"], "headerType": ""}
         if client.get("flow"):
             query["flow"] = client["flow"]
-        query.update(path=stream.get("wsSettings", {}).get("path", ""), host=host["host"] or "", sni=host["sni"], fp="")
+        query.update(path=host["path"] or stream.get("wsSettings", {}).get("path", ""), host=host["host"] or "", sni=host["sni"], fp="")
         if reality := stream.get("realitySettings"):
             keys = subprocess.check_output([self.xray, "x25519", "-i", reality["privateKey"]], text=True).splitlines()
             query.update(sni=host["sni"] or random.choice(reality["serverNames"]), fp="chrome")
             query.update(pbk=keys[1].split()[-1], sid=random.choice(reality["shortIds"]))
+        if host["security"] != "inbound_default":
+            query["security"] = host["security"]
+        if host["fingerprint"] != "none":
+            query["fp"] = host["fingerprint"]
+        if host["fragment_setting"] and query["security"] == "tls":
+            query["fragment"] = host["fragment_setting"]
         variables = {"SERVER_IP": own_address(), "USERNAME": name, "PROTOCOL": "VLESS", "TRANSPORT": stream["network"]}
         address, remark = (host[column].format_map(variables) for column in ("address", "remark"))
         return f"vless://{client['id']}@{address}:{host['port'] or inbound['port']}?{urlencode(query)}#{quote(remark)}"

@@ -23,7 +23,7 @@ internal sealed class UserFilter
         request.State.IfGiven(state => _conditions.Add(user => UserStates.Of(user, nowUnixMs) == state));
         if (request.Group?.Trim().ToLowerInvariant() is { Length: > 0 } group)
         {
-            _conditions.Add(user => user.Groups == group || (user.Groups.Length > group.Length && user.IsIn(group)));
+            _conditions.Add(user => user.Groups == group || (user.Groups.Length > group.Length && user.Groups.Split(',').Contains(group)));
         }
 
         if (DaysToMs(request.ExpiringDays, "expiringDays") is { } within)

@@ -18,6 +18,9 @@ internal sealed record ClientPath
     /// <summary>The default port of a proxy.</summary>
     public const int HttpsPort = 443;
 
+    /// <summary>Stands for the user's name in a title.</summary>
+    public const string UserName = "{user}";
+
     private const int IdLength = 8;
 
     /// <summary>The only path of an inbound that lists none.</summary>
@@ -110,8 +113,9 @@ internal sealed record ClientPath
     /// <summary>Identifies the path by its inbound and its settings. Its position changes when another path is removed.</summary>
     public string ToId() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{this with { Number = 0 }}")))[..IdLength];
 
-    /// <summary>The operator's title for an entry at a location; <c>null</c> for none.</summary>
-    public string? TitleAt(string location) => Title?.Replace("{location}", location, StringComparison.Ordinal);
+    /// <summary>The operator's title for a user's entry at a location; <c>null</c> for none.</summary>
+    public string? TitleAt(string location, string user) =>
+        Title?.Replace("{location}", location, StringComparison.Ordinal).Replace(UserName, user, StringComparison.Ordinal);
 
     private static ClientPath Read(JsonObject item) =>
         new()

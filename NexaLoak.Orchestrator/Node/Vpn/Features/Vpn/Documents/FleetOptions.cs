@@ -1,6 +1,8 @@
 using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -43,11 +45,12 @@ internal static class FleetOptions
     /// <param name="error">Creates the exception for a JSON path and a message.</param>
     public static void Check(JsonObject root, Func<string, string, OperatorException> error)
     {
-        Fields(root[Key], ["direct", "failover", "site"]);
+        Fields(root[Key], ["direct", "failover", PanelUrls.Key, "site"]);
         if (root[Key] is JsonObject options)
         {
             Fields(options["site"], ["port", "listen", "decoy", "html"]);
             Text(options["failover"], text => text is "economical" or "fast", "\"economical\" or \"fast\"");
+            OldUrls(options[PanelUrls.Key]);
             Value(options["site"]?["port"], IsPort, "a port from 1 to 65535");
             Value(
                 options["direct"],
@@ -74,6 +77,29 @@ internal static class FleetOptions
                     $"a list of 1 to {ClientPath.MaxCount} objects"
                 );
                 Array.ForEach(ClientPath.ItemsOf(inbound), Path);
+            }
+        }
+
+        void OldUrls(JsonNode? urls)
+        {
+            Fields(urls, [PanelUrls.FailoverKey, PanelUrls.FormatsKey, PanelUrls.HeadersKey]);
+            Flag(urls?[PanelUrls.FailoverKey]);
+            Fields(urls?[PanelUrls.FormatsKey], [.. ClientApps.All.Select(app => app.Name)]);
+            foreach ((_, JsonNode? format) in urls?[PanelUrls.FormatsKey] as JsonObject ?? [])
+            {
+                Text(format, PanelUrls.FormatNames.Contains, $"one of {string.Join(", ", PanelUrls.FormatNames)}");
+            }
+
+            JsonNode? headers = urls?[PanelUrls.HeadersKey];
+            Value(
+                headers,
+                node => node is JsonObject { Count: <= PanelUrls.MaxHeaders },
+                $"an object with up to {PanelUrls.MaxHeaders} keys"
+            );
+            foreach ((string name, JsonNode? value) in headers as JsonObject ?? [])
+            {
+                string expected = $"one line of at most {PanelUrls.MaxHeaderLength} ASCII characters, for a header that HTTP does not use";
+                Text(value, text => PanelUrls.IsHeader(name, text), expected);
             }
         }
 

@@ -4,6 +4,7 @@ using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
@@ -54,7 +55,8 @@ internal static partial class Placeholders
     /// name.
     /// </summary>
     public static string? GroupIn(string name) => name == User ? ""
-        : name.StartsWith(UserPrefix, StringComparison.Ordinal) && FleetRules.IsName(name[UserPrefix.Length..]) ? name[UserPrefix.Length..]
+        : name.StartsWith(UserPrefix, StringComparison.Ordinal) && name[UserPrefix.Length..] is var group
+            && FleetRules.IsName(group is [FleetUser.Outside, .. var other] ? other : group) ? group
         : null;
 
     /// <summary>Whether a name has the <see cref="SealedPrefix"/>.</summary>

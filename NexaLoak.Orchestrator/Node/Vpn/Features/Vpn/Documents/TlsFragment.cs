@@ -24,6 +24,9 @@ internal sealed partial record TlsFragment(string Length, string Delay, string P
     public static TlsFragment? Parse(string text) =>
         Syntax().IsMatch(text) && text.Split(',') is var parts ? new(parts[0], parts[1], parts.ElementAtOrDefault(2) ?? "tlshello") : null;
 
+    /// <summary>The inverse of <see cref="Parse"/>.</summary>
+    public string ToText() => $"{Length},{Delay},{Packets}";
+
     /// <summary>Adds it to Xray's <c>finalmask</c>, which is JSON or empty.</summary>
     public string AddTo(string finalMask)
     {

@@ -90,7 +90,12 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnly
             : $"the inbound {link.Inbound}";
 
     private static string OnlyGroups(IEnumerable<OfferedLink> links) =>
-        $"only users in {string.Join(" or ", links.Select(link => link.Group).Distinct())}";
+        $"only users {string.Join(" or ", links.Select(link => link.Group).Distinct().Select(Members))}";
+
+    private static string Members(string group, int position) =>
+        group is [FleetUser.Outside, .. var other] ? $"outside {other}"
+        : position == 0 ? $"in {group}"
+        : group;
 
     private static JsonObject Fill(AccessSetup setup)
     {

@@ -14,6 +14,7 @@ internal sealed class LinkTest(VpnSite site, VpnConfigurator configurator, Fleet
     public const int MaxLinks = 20;
     public const string Works = "works";
     public const string Untrusted = "untrusted";
+    public const string Untested = "untested";
 
     private const string Fails = "fails";
 
@@ -64,7 +65,7 @@ internal sealed class LinkTest(VpnSite site, VpnConfigurator configurator, Fleet
                 }
                 : loaded.FirstOrDefault(result => result.Inbound == $"link-{index}") switch
                 {
-                    null => "untested",
+                    null => Untested,
                     { Failure: "" } => Works,
                     _ => Fails,
                 };
