@@ -70,7 +70,7 @@ internal static class UsersCommand
             Post("disable", "Disconnect a user, and keep the account.").WithExamples("nexaloak users disable alice"),
             Post("enable", "Let a disabled user connect again.").WithExamples("nexaloak users enable alice"),
             RenameUserCommand.Build(Name),
-            BuildExtend(),
+            ExtendUserCommand.Build(Name),
             BulkUsersCommand.Build(),
             renew,
             Post("reset", "Reset a user's used traffic.", Confirmation.Yes).WithExamples("nexaloak users reset alice"),
@@ -92,30 +92,6 @@ internal static class UsersCommand
         usage.SetAction(
             (arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync(Route("usage", arguments), cancellation)));
         return usage.WithExamples("nexaloak users usage alice");
-    }
-
-    private static Command BuildExtend()
-    {
-        var amount = new Argument<string[]>("AMOUNT")
-        {
-            Description = "Time, data or both: 30d, 10GB, or 30d 10GB. An expired user counts from now. -3d takes time back.",
-            Arity = ArgumentArity.OneOrMore,
-        };
-        amount.Validators.Add(result =>
-        {
-            string typed = string.Join(' ', result.Tokens.Select(token => token.Value));
-            if (TypedExtension.Read(typed) is null)
-            {
-                result.AddError($"'{typed}' {TypedExtension.Problem}");
-            }
-        });
-        var extend = new Command("extend", "Add time or data to a user's account.") { Name, amount, LocalNode.Config, LocalNode.Json };
-        extend.SetAction((arguments, cancellation) =>
-        {
-            string route = Route("extend", arguments, ("by", string.Join(' ', arguments.GetRequiredValue(amount))));
-            return LocalNode.AskAsync(arguments, node => node.PostAsync(route, "", cancellation));
-        });
-        return extend.WithExamples("nexaloak users extend alice 30d", "nexaloak users extend alice 30d 50GB");
     }
 
     private static Command Post(string name, string description, params Option[] options)
@@ -178,7 +154,7 @@ internal static class UsersCommand
     private static string Question(string verb) =>
         verb switch
         {
-            "renew" => "This adds no time: 'nexaloak users extend' does that. Replace this user's links?",
+            "renew" => "This adds no time: 'nexaloak users extend --renew' does that. Replace this user's links?",
             "reset" => "Reset this user's traffic to zero?",
             _ => "Remove this user?",
         };

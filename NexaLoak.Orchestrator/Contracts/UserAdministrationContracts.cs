@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using System.Text.Json.Serialization;
 
 namespace NexaLoak.Orchestrator.Contracts;
 
@@ -8,7 +9,15 @@ internal sealed record ExtendUserRequest(
         double? Days = null,
     [property: Limit("quota", "limit", "traffic", "gb"), Description("Bytes to add to the quota.")] ulong? Bytes = null,
     [property: Description("Instead of days and bytes, text such as '30d', '10GB' or '30d 10GB'. '-3d' takes time back.")] string? By = null
-);
+)
+{
+    public const string Renewal = "renewal";
+    public const string TopUp = "top_up";
+
+    [OneOf(Renewal, TopUp), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("A renewal also starts a new quota period, and bytes is the new quota. A top-up adds bytes to the current period only.")]
+    public string? Kind { get; init; }
+}
 
 /// <summary>One change to the users who match all the given conditions.</summary>
 internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "disable", "reset", "edit", "delete", "renew")] string Action)
@@ -49,6 +58,10 @@ internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "di
     [Description("For extend, as in extendUser.")]
     public string? By { get; init; }
 
+    [OneOf(ExtendUserRequest.Renewal, ExtendUserRequest.TopUp), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("For extend, as in extendUser.")]
+    public string? Kind { get; init; }
+
     [Description("For renew, as in rotateUserLinks.")]
     public int? GraceDays { get; init; }
 
@@ -57,7 +70,7 @@ internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "di
 }
 
 internal sealed record BulkUsersResponse(
-    [property: Description("The request's action, or shorten for an extension that takes time back.")] string Action,
+    [property: Description("The request's action, an extension's kind, or shorten for one that takes time back.")] string Action,
     [property: Description("Number of selected users.")] int Matched,
     [property: Description("Number of those on whom the change has an effect.")] int Changed,
     [property: Description("The first 20 users on whom it has an effect.")] IReadOnlyList<string> Names,

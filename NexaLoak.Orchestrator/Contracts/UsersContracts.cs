@@ -156,6 +156,9 @@ internal sealed record UserResponse(
     [Description("That app and its version, such as v2rayNG/2.3.5. Null if it is unknown.")]
     public string? LastFetchApp { get; init; }
 
+    [Description("Data beyond quotaBytes in the current period: top-ups, and what was left at a renewal.")]
+    public ulong TopUpBytes { get; init; }
+
     [Description("The day of each month, in UTC, on which the usage is reset.")]
     public uint? ResetDayOfMonth { get; init; }
 

@@ -45,6 +45,7 @@ internal static class Patches
         if (patch.ResetsUsage)
         {
             (user.CountedFromUnixMs, user.UsedBytes) = (nowUnixMs, 0);
+            (user.TopUpBytes, user.TopUpUntilUnixMs, user.FirstResetUnixMs) = (0, 0, 0);
         }
 
         // A retried command finds its own UUID, and must not end the grace period of the one before.

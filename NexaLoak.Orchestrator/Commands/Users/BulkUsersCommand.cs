@@ -37,7 +37,12 @@ internal static class BulkUsersCommand
     public static Command Build() =>
         new Command("bulk", "Change or remove many users at once, after a preview.")
         {
-            Build("extend", "Add time or data to the selected users.", "--state active --by 3d", By),
+            Build(
+                "extend",
+                "Renew or top up the selected users, or add time or data.",
+                "--state active --by 3d",
+                [By, .. ExtendUserCommand.Kinds]
+            ),
             Build("edit", "Change the limits, groups or note of the selected users.", "--group premium --quota 200GB", EditOptions),
             Build("enable", "Enable the selected users.", "alice bob"),
             Build("disable", "Disable the selected users.", "--inactive 90d"),
@@ -60,6 +65,7 @@ internal static class BulkUsersCommand
             command.Options.Add
         );
         command.Validators.Add(UserOptions.CheckHold);
+        command.Validators.Add(ExtendUserCommand.CheckKind);
         command.Validators.Add(result =>
         {
             bool hasFilter = FilterOptions.All.Append(All).Append(Exposed).Any(option => result.GetResult(option) is { Implicit: false });
@@ -92,6 +98,7 @@ internal static class BulkUsersCommand
             ExpiringDays = filter.ExpiringDays,
             InactiveDays = filter.InactiveDays,
             By = arguments.GetValue(By),
+            Kind = ExtendUserCommand.ReadKind(arguments),
             GraceDays = action == "renew" ? UsersCommand.ReadDays(arguments.GetRequiredValue(UsersCommand.Days)) : null,
             Exposed = arguments.GetValue(Exposed) ? true : null,
             Force = ImpactOptions.IsForced(arguments),

@@ -10,20 +10,28 @@ internal static class Quota
     /// <summary>When the period began that a moment lies in.</summary>
     public static long PeriodAt(FleetUser user, long unixMs)
     {
-        if (user.ResetDayOfMonth > 0)
-        {
-            return Math.Max(user.CountedFromUnixMs, MonthlyPeriod(user.ResetDayOfMonth, unixMs).Start);
-        }
-
+        long anchor = Math.Max(user.CountedFromUnixMs, user.FirstResetUnixMs);
         long length = user.ResetDays * TimeSpan.MillisecondsPerDay;
-        return length == 0 || unixMs < user.CountedFromUnixMs ? user.CountedFromUnixMs : unixMs - ((unixMs - user.CountedFromUnixMs) % length);
+        return unixMs < anchor ? user.CountedFromUnixMs
+            : user.ResetDayOfMonth > 0 ? Math.Max(anchor, MonthlyPeriod(user.ResetDayOfMonth, unixMs).Start)
+            : length == 0 ? user.CountedFromUnixMs
+            : unixMs - ((unixMs - anchor) % length);
     }
 
     /// <summary>When the present period ends; 0 for never.</summary>
     public static long NextReset(FleetUser user, long nowUnixMs) =>
-        user.ResetDayOfMonth > 0 ? MonthlyPeriod(user.ResetDayOfMonth, Math.Max(nowUnixMs, user.CountedFromUnixMs)).End
-        : user.ResetDays > 0 ? PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay)
-        : 0;
+        user is { ResetDayOfMonth: 0, ResetDays: 0 } ? 0
+        : user.FirstResetUnixMs > Math.Max(nowUnixMs, 0) ? user.FirstResetUnixMs
+        : user.ResetDayOfMonth > 0 ? MonthlyPeriod(user.ResetDayOfMonth, Math.Max(nowUnixMs, user.CountedFromUnixMs)).End
+        : PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay);
+
+    /// <summary>The data beyond the quota in the present period.</summary>
+    public static ulong TopUp(FleetUser user, long nowUnixMs) =>
+        user.TopUpUntilUnixMs == 0 || nowUnixMs < user.TopUpUntilUnixMs ? user.TopUpBytes : 0;
+
+    /// <summary>How much the user may use in the present period; 0 for no limit.</summary>
+    public static ulong Limit(FleetUser user, long nowUnixMs) =>
+        TopUp(user, nowUnixMs) is > 0 and var extra && user.QuotaBytes > 0 ? Purchases.Sum(user.QuotaBytes, extra) : user.QuotaBytes;
 
     /// <summary>What the user has sent and received in the present period. What another panel has counted is received.</summary>
     public static (ulong Up, ulong Down) Used(FleetUser user, FleetTraffic traffic, long nowUnixMs)
@@ -37,7 +45,7 @@ internal static class Quota
     public static FleetUser Judge(FleetUser user, FleetTraffic traffic, long nowUnixMs)
     {
         (ulong up, ulong down) = Used(user, traffic, nowUnixMs);
-        long until = user.QuotaBytes == 0 || up + down < user.QuotaBytes ? 0
+        long until = user.QuotaBytes == 0 || up + down < Limit(user, nowUnixMs) ? 0
             : NextReset(user, nowUnixMs) is > 0 and var reset ? reset
             : long.MaxValue;
         return until == user.UsedUpUntilUnixMs ? user : user with { UsedUpUntilUnixMs = until };
@@ -58,7 +66,7 @@ internal static class Quota
             {
                 (ulong up, ulong down) = Used(user, fleet.Traffic, nowUnixMs);
                 if (NextReset(user, nowUnixMs) - nowUnixMs is > 0 and <= ResetLeadMs
-                    || up + down + (Servers * (moreUp + moreDown)) >= user.QuotaBytes)
+                    || up + down + (Servers * (moreUp + moreDown)) >= Limit(user, nowUnixMs))
                 {
                     return true;
                 }

@@ -59,6 +59,15 @@ internal sealed record FleetUser
     /// <summary>How much the user may take in a period, in bytes; 0 for no limit.</summary>
     public ulong QuotaBytes { get; init; }
 
+    /// <summary>Data beyond the quota for one period: a top-up, or what was left at a renewal.</summary>
+    public ulong TopUpBytes { get; init; }
+
+    /// <summary>When the period of <see cref="TopUpBytes"/> ends by itself; 0 for never.</summary>
+    public long TopUpUntilUnixMs { get; init; }
+
+    /// <summary>When scheduled resets resume after an early renewal; 0 if they count from <see cref="CountedFromUnixMs"/>.</summary>
+    public long FirstResetUnixMs { get; init; }
+
     /// <summary>Days of a period; 0 for one that never ends.</summary>
     public uint ResetDays { get; init; }
 
@@ -151,6 +160,9 @@ internal sealed record FleetUser
         Devices = Devices,
         HoldMs = HoldMs,
         QuotaBytes = QuotaBytes,
+        TopUpBytes = TopUpBytes,
+        TopUpUntilUnixMs = TopUpUntilUnixMs,
+        FirstResetUnixMs = FirstResetUnixMs,
         ResetDays = ResetDays,
         ResetDayOfMonth = ResetDayOfMonth,
         LinkSettings = LinkSettings.Text,
@@ -181,6 +193,9 @@ internal sealed record FleetUser
         Devices = record.Devices,
         HoldMs = record.HoldMs,
         QuotaBytes = record.QuotaBytes,
+        TopUpBytes = record.TopUpBytes,
+        TopUpUntilUnixMs = record.TopUpUntilUnixMs,
+        FirstResetUnixMs = record.FirstResetUnixMs,
         ResetDays = record.ResetDays,
         ResetDayOfMonth = record.ResetDayOfMonth,
         Credentials = ProtocolCredentials.Of(record),

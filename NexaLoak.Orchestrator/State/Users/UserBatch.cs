@@ -8,6 +8,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
     private readonly bool _isEnabled = UserAdministration.IsEnabled(fleet);
     private readonly bool _hasLinkSettings = LinkSettings.IsEnabled(fleet);
     private readonly bool _hasAllProtocols = ProtocolCredentials.AreAllEnabled(fleet);
+    private readonly bool _hasPurchases = Purchases.AreEnabled(fleet);
     private readonly bool _carriesUsageOver = FleetTraffic.IsGuarded(fleet);
     private readonly List<ulong> _newDeviceLimits = [];
     private readonly Dictionary<string, FleetUser> _saved = new(StringComparer.Ordinal);
@@ -61,6 +62,13 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
             user = user with { LinkSettings = LinkSettings.None, LastLinkSettings = LinkSettings.None };
         }
 
+        if (!_hasPurchases || !FleetRules.IsTime(user.FirstResetUnixMs))
+        {
+            user = user with { FirstResetUnixMs = 0 };
+        }
+
+        // The top-up ends with the present period, also after a change of the schedule.
+        user = Purchases.WithTopUp(user, _hasPurchases ? Quota.TopUp(user, nowUnixMs) : 0, nowUnixMs);
         if (before is null)
         {
             _newNames[UserNames.Fold(user.Name)] = user;

@@ -43,7 +43,7 @@ internal static class UserChanges
 
         return change.Removes
             ? Transition.Accepted(UserCommands.Without(fleet, users))
-            : Save(fleet, users, user => Apply(user.ToRecord(), change, now), now);
+            : Save(fleet, users, user => Purchases.Apply(fleet, user, change, now).ToRecord(), now);
     }
 
     /// <summary>Renews all the users of the command, or none.</summary>

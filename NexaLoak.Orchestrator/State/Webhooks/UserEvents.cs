@@ -68,7 +68,7 @@ internal static class UserEvents
         }
 
         (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
-        return (uint)UInt128.Min(100, ((UInt128)up + down) * 100 / user.QuotaBytes);
+        return (uint)UInt128.Min(100, ((UInt128)up + down) * 100 / Quota.Limit(user, nowUnixMs));
     }
 
     // The users with a quota in a traffic report.

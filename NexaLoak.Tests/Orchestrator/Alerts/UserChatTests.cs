@@ -125,6 +125,23 @@ public sealed class UserChatTests
     public async Task Bad_input_is_explained(string text, string error) => Assert.That((await SayAsync(text)).Text, Does.Contain(error));
 
     [Test]
+    public async Task A_renewal_shows_its_result_first_and_a_double_tap_renews_once()
+    {
+        await SayAsync("add payer 30d 50GB");
+        ChatAnswer preview = await SayAsync("renew payer 30d");
+        Assert.That(preview.Text, Does.StartWith("Dry run").And.Contain("0 B of 100 GB used, with 50 GB for this period only"));
+
+        await SayAsync(preview.Confirm!);
+        await SayAsync(preview.Confirm!);
+        await ConfirmAsync("topup payer 10GB");
+        await ConfirmAsync("bulk renew search=payer by=30d");
+
+        var user = _fleet.State.Users.Users["payer"];
+        Assert.That((user.QuotaBytes, user.TopUpBytes), Is.EqualTo((50UL << 30, 110UL << 30)));
+        Assert.That(Math.Round(TimeSpan.FromMilliseconds(user.ExpiresUnixMs - user.AddedUnixMs).TotalDays), Is.EqualTo(90));
+    }
+
+    [Test]
     public async Task A_confirmation_does_not_reach_another_user_who_has_taken_the_name()
     {
         await SayAsync("add first");

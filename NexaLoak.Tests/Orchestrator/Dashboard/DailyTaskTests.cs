@@ -345,6 +345,14 @@ public sealed class DailyTaskTests
         await _page.ShowsAsync("2090-01-31");
         Assert.That(await FieldAsync(Name, "expiresAt"), Does.StartWith("2090-02-01T00:00:00"));
         Assert.That(await FieldAsync(Name, "quotaBytes"), Is.EqualTo($"{60 * Gigabyte}"));
+
+        await _page.TapAsync("Renew");
+        await _page.TapAsync("Preview");
+        await _page.ShowsAsync("0 B of 120 GB");
+        await _page.InspectAsync("renew");
+        await _page.AnswerAsync("Renew", times: 2);
+        Assert.That(await FieldAsync(Name, "expiresAt"), Does.StartWith("2090-03-03T00:00:00"));
+        Assert.That(await FieldAsync(Name, "topUpBytes"), Is.EqualTo($"{60 * Gigabyte}"));
         await _page.GoAsync("users");
     }
 

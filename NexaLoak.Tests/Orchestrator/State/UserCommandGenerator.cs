@@ -80,6 +80,7 @@ internal static class UserCommandGenerator
         from day in Gen.Elements(0U, 1U, 31U, 32U)
         from password in Gen.Elements("", "", "secret")
         from removes in Gen.Elements(false, false, true)
+        from purchase in Gen.Elements(Purchase.Unspecified, Purchase.Unspecified, Purchase.Renewal, Purchase.TopUp, (Purchase)9)
         select new Command
         {
             ChangeUsers = new ChangeUsers
@@ -88,6 +89,7 @@ internal static class UserCommandGenerator
                 Patch = name.Length == 0 ? null : new PatchUser { Name = name },
                 AddMs = ms,
                 AddBytes = step,
+                Purchase = purchase,
                 ResetDayOfMonth = day,
                 TrojanPassword = password,
                 Credentials = { new CredentialRecord { Protocol = day == 1 ? "unknown" : "hysteria", Value = password } },

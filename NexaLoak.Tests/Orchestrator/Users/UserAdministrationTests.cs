@@ -142,6 +142,19 @@ public sealed class UserAdministrationTests
     }
 
     [Test]
+    public async Task A_lapsed_user_is_renewed_and_other_changes_say_that_they_do_not_help()
+    {
+        await SendAsync("POST", "users", """{ "name": "lapsed", "expiresText": "2020/1/1", "quotaText": "50GB" }""");
+
+        Assert.That(await RunAsync("edit lapsed --quota 40GB"), Does.Contain("cannot connect, because the account has expired"));
+        Assert.That(await RunAsync("extend lapsed 10GB --top-up", exitCode: 1), Does.Contain("Renew with a time"));
+        Assert.That(await RunAsync("extend lapsed 30d 60GB --renew --dry-run"), Does.Contain("lapsed: on").And.Contain("0 B of 60 GB"));
+        Assert.That((string?)(await SendAsync("GET", "users/lapsed"))["state"], Is.EqualTo("expired"));
+        Assert.That(await RunAsync("bulk extend lapsed --by 30d --renew --yes"), Is.EqualTo("1 user was given a new period: lapsed."));
+        Assert.That(await RunAsync("extend lapsed 10GB --top-up"), Does.Contain("lapsed: on").And.Contain("0 B of 50 GB"));
+    }
+
+    [Test]
     public async Task A_user_is_renamed_and_a_mistaken_extension_is_taken_back()
     {
         JsonNode added = await SendAsync("POST", "users", """{ "name": "old", "expiresAt": "2099-01-31T00:00:00Z" }""");

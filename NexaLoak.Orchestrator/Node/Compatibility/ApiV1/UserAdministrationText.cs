@@ -36,7 +36,20 @@ internal static class UserAdministrationText
     public static string Extended(UserResponse user, long nowUnixMs) =>
         UserText.Describe(user, nowUnixMs)
         + (user is { ExpiresAt: null, HoldSeconds: null } ? "\nThe time stays unlimited." : "")
-        + (user.QuotaBytes is null ? "\nThe traffic stays unlimited." : "");
+        + (user.QuotaBytes is null ? "\nThe traffic stays unlimited." : "")
+        + WarnOfRefusal(user);
+
+    /// <summary>A further line if the user cannot connect after a change, with the remedy.</summary>
+    public static string WarnOfRefusal(UserResponse user) =>
+        user.State switch
+        {
+            "disabled" => "\nThe user cannot connect until you enable the account.",
+            "expired" => "\nThe user cannot connect, because the account has expired. 'users extend NAME 30d --renew' starts a new period.",
+            "quota_exceeded" =>
+                "\nThe user cannot connect, because the quota is used up. 'users extend' with --renew starts a new period, and with "
+                    + "--top-up adds data to this one.",
+            _ => "",
+        };
 
     /// <summary>The total, and a line for each day since the first one with traffic.</summary>
     public static string Usage(UserUsageResponse usage) =>
@@ -55,6 +68,8 @@ internal static class UserAdministrationText
             "reset" => "reset to zero usage",
             "delete" => "removed",
             "renew" => "renewed",
+            ExtendUserRequest.Renewal => "given a new period",
+            ExtendUserRequest.TopUp => "topped up",
             var action => $"{action}d",
         };
         string verb =
@@ -62,7 +77,13 @@ internal static class UserAdministrationText
             : result.Changed == 1 ? "was"
             : "were";
         (int unnamed, int unchanged) = (result.Changed - result.Names.Count, result.Matched - result.Changed);
-        string reason = result.Action == "extend" ? "unlimited already" : "nothing to change";
+        string reason = result.Action switch
+        {
+            "extend" => "unlimited already",
+            ExtendUserRequest.Renewal => "expired, and no time was given",
+            ExtendUserRequest.TopUp => "expired or unlimited",
+            _ => "nothing to change",
+        };
         return (result.Matched == 0 ? "No user matches the selection" : $"{Plural.Of(result.Changed, "user")} {verb} {done}")
             + (result.Changed == 0 ? "" : $": {string.Join(", ", result.Names)}")
             + (unnamed == 0 ? "." : $" and {unnamed} more.")

@@ -61,9 +61,11 @@ internal static class UserText
             : null,
             user.Groups.Count > 0 ? $"in {Words.List(user.Groups)}" : null,
             user.QuotaBytes is { } quota
-                ? $"{used} of {ByteSize.Describe(quota)} used{(user.ResetsAt is null ? "" : $" until {Moment(user.ResetsAt)}")}"
+                ? $"{used} of {ByteSize.Describe(quota + user.TopUpBytes)} used"
+                    + (user.ResetsAt is null ? "" : $" until {Moment(user.ResetsAt)}")
             : user.UploadBytes + user.DownloadBytes > 0 ? $"{used} used"
             : null,
+            user.TopUpBytes > 0 ? $"with {ByteSize.Describe(user.TopUpBytes)} for this period only" : null,
             user.MaxDevices is null
                 ? null
                 : string.Create(CultureInfo.InvariantCulture, $"{user.ConnectedDevices} of {user.MaxDevices} devices connected"),

@@ -37,7 +37,9 @@ internal static class UsersV1
                 DryRunText = (user, _) => $"{user.Name} would be added. {Unchanged}",
             },
             new V1Route<UserRequest, UserResponse>(UserOperations.Update, "POST /users/edit", (user, context) =>
-                UserText.Describe(user, context.NowUnixMs) + ImpactText.Describe(user.Impact)
+                UserText.Describe(user, context.NowUnixMs)
+                + (user.Enabled ? UserAdministrationText.WarnOfRefusal(user) : "")
+                + ImpactText.Describe(user.Impact)
             )
             {
                 Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),
@@ -73,7 +75,7 @@ internal static class UsersV1
                 DryRunText = (user, _) => $"{user.Name} would get new links. {Unchanged}{ImpactText.Describe(user.Impact)}",
             },
             new V1Route<NameRequest, UserResponse>(UserOperations.ResetUsage, "POST /users/reset", (user, context) =>
-                UserText.Describe(user, context.NowUnixMs)
+                UserText.Describe(user, context.NowUnixMs) + UserAdministrationText.WarnOfRefusal(user)
             )
             {
                 DryRunText = (user, _) => $"The used traffic of {user.Name} would be reset. {Unchanged}",

@@ -31,13 +31,17 @@ internal static class UserChatCommands
                 Heading = DescribeAdded,
             },
             Change("edit", $"NAME {SettingsHelp}: change a user", Edit),
-            Change("extend", "NAME 30d 10GB: add time or traffic; -3d takes time back", Extend),
+            Change("renew", "NAME 30d [50GB]: add time, and start a new quota period", text =>
+                $"{Extend(text, "renew NAME 30d")}&kind=renewal"
+            ),
+            Change("topup", "NAME 10GB: add traffic to the present period", text => $"{Extend(text, "topup NAME 10GB")}&kind=top_up"),
+            Change("extend", "NAME 30d 10GB: add time, or raise the quota; -3d takes time back", text => Extend(text, "extend NAME 30d")),
             Change("disable", "NAME: disable a user", name => Named("edit", name) + "&off=true"),
             Change("enable", "NAME: enable a user", name => Named("edit", name) + "&off=false"),
             Change("reset", "NAME: reset a user's used traffic", name => Named("reset", name)),
             Change("revoke", "NAME: replace a user's links at once", name => Named("renew", name) + "&days=0"),
             Change("delete", "NAME: remove a user", name => Named("remove", name)),
-            Change("bulk", "extend|edit|enable|disable|reset|delete FILTERS|all=yes [by=3d]: change many users", Bulk) with
+            Change("bulk", "renew|topup|extend|edit|enable|disable|reset|delete FILTERS|all=yes [by=3d]: change many users", Bulk) with
             {
                 HasSelection = true,
             },
@@ -88,12 +92,12 @@ internal static class UserChatCommands
         return Named("edit", arguments.Subject) + Query(arguments);
     }
 
-    private static string Extend(string text)
+    private static string Extend(string text, string example)
     {
         var arguments = ChatArguments.Parse(text, ["by"]);
         return arguments.Options.Count > 0 ? Named("extend", arguments.Subject) + Query(arguments)
             : NameWithTerms.Read(text) is (var name, [_, ..] terms) ? Named("extend", name) + Parameter("by", terms)
-            : throw OperatorException.Invalid("Say how much to add, with a unit, as in 'extend NAME 30d' or 'extend NAME 10GB'.");
+            : throw OperatorException.Invalid($"Say how much to add, with a unit, as in '{example}'.");
     }
 
     private static string List(string text)
@@ -107,7 +111,13 @@ internal static class UserChatCommands
     private static string Bulk(string text)
     {
         var arguments = ChatArguments.Parse(text, [.. Filters, "all", "by", "expires", "quota", "reset"]);
-        return $"users/bulk?action={Uri.EscapeDataString(arguments.Subject.ToLowerInvariant())}{Query(arguments)}";
+        string action = arguments.Subject.ToLowerInvariant() switch
+        {
+            "renew" => "extend&kind=renewal",
+            "topup" => "extend&kind=top_up",
+            var other => Uri.EscapeDataString(other),
+        };
+        return $"users/bulk?action={action}{Query(arguments)}";
     }
 
     private static string Query(ChatArguments arguments) =>

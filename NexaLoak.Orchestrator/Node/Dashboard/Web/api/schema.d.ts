@@ -156,11 +156,11 @@ export type Operations = {
     names?: ReadonlyArray<string> | null; all?: boolean | null;
     state?: "active" | "disabled" | "expired" | "quota_exceeded" | "on_hold" | null; group?: string | null; search?: string | null;
     online?: boolean | null; expiringDays?: number | null; inactiveDays?: number | null; selection?: string | null; days?: number | null;
-    bytes?: number | null; by?: string | null; graceDays?: number | null; exposed?: boolean | null; expiresAt?: string | null;
-    holdSeconds?: number | null; enabled?: boolean | null; quotaBytes?: number | null; resetDays?: number | null;
-    maxDevices?: number | null; groups?: ReadonlyArray<string> | null; note?: string | null; resetDayOfMonth?: number | null;
-    expiresText?: string | null; onHold?: boolean | null; quotaText?: string | null; resetText?: string | null; force?: boolean | null };
-    response: BulkUsers };
+    bytes?: number | null; by?: string | null; kind?: "renewal" | "top_up" | null; graceDays?: number | null; exposed?: boolean | null;
+    expiresAt?: string | null; holdSeconds?: number | null; enabled?: boolean | null; quotaBytes?: number | null;
+    resetDays?: number | null; maxDevices?: number | null; groups?: ReadonlyArray<string> | null; note?: string | null;
+    resetDayOfMonth?: number | null; expiresText?: string | null; onHold?: boolean | null; quotaText?: string | null;
+    resetText?: string | null; force?: boolean | null }; response: BulkUsers };
   "GET /user-exports/csv": { scope: "users"; request: Record<string, never>; response: File };
   "GET /user-exports/json": { scope: "admin"; request: Record<string, never>; response: File };
   "POST /user-imports": { scope: "users"; request: { update?: boolean; overwrite?: boolean; rename?: boolean; walBytes?: number };
@@ -183,8 +183,8 @@ export type Operations = {
     resetDayOfMonth?: number | null; expiresText?: string | null; onHold?: boolean | null; quotaText?: string | null;
     resetText?: string | null; force?: boolean | null }; response: User };
   "DELETE /users/{name}": { scope: "users"; request: { name: string }; response: RemovedUser };
-  "POST /users/{name}/extend": { scope: "users"; request: { name: string; days?: number | null; bytes?: number | null;
-    by?: string | null }; response: User };
+  "POST /users/{name}/extend": { scope: "users"; request: { name: string; days?: number | null; bytes?: number | null; by?: string | null;
+    kind?: "renewal" | "top_up" | null }; response: User };
   "GET /users/{name}/qr-code": { scope: "users"; request: { name: string; link?: number }; response: QrCode };
   "POST /users/{name}/rename": { scope: "users"; request: { name: string; newName: string }; response: User };
   "POST /users/{name}/reset-usage": { scope: "users"; request: { name: string }; response: User };
@@ -467,7 +467,7 @@ export type User = { name: string; uuid: string | null; state: "active" | "disab
     resetDays: number | null; resetsAt: string | null; lastSeenAt: string | null; note: string; subscriptionUrl: string | null;
     subscriptionToken: string | null; subscriptionProblem: string | null; linkWarning: string | null; linkProblem: string | null;
     connectionProblems: ReadonlyArray<Message> | null; impact: AccessImpact | null; links: ReadonlyArray<string> | null; online: boolean;
-    refusedDevices: number; lastFetchAt: string | null; lastFetchApp: string | null; resetDayOfMonth: number | null;
+    refusedDevices: number; lastFetchAt: string | null; lastFetchApp: string | null; topUpBytes: number; resetDayOfMonth: number | null;
     vmessId: string | null; trojanPassword: string | null; shadowsocksPassword: string | null;
     credentials: { [name: string]: string } | null };
 export type UserImport = { total: number; imported: number; updated: number; skipped: ReadonlyArray<string>; complete: boolean;

@@ -50,6 +50,7 @@ function terms(user: User): HTMLElement {
     : user.resetDays ? t("every {count:# day|# days}", { count: user.resetDays }) : null;
   return facts([
     [t("Used"), usageText(user)],
+    [t("For this period only"), user.topUpBytes > 0 && bytes(user.topUpBytes)],
     [t("Usage resets"), schedule && [schedule, user.resetsAt && note(t("next on {day}", { day: utcDay(user.resetsAt) }))]],
     [t("Expires"), expiryText(user)],
     [t("Groups"), user.groups.join(", ")],

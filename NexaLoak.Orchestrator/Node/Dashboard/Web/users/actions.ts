@@ -6,13 +6,16 @@ import { impactText } from "../ui/impact.js";
 import { go, userLink } from "../ui/route.js";
 import { ask } from "../ui/task.js";
 import { button, paragraph } from "../ui/widgets.js";
-import { limitsText, usageText } from "./describe.js";
+import { limitsText, resultText, usageText } from "./describe.js";
 import { editUser, extension, extensionFields, extensionRules, requireSameAccount } from "./editor.js";
 import { selectedNames } from "./filter.js";
+import { outcome, renewal, renewalFields, renewalRules, topUp, topUpFields, topUpRules } from "./renewal.js";
 
 /** The buttons of a user's page. */
 export const userActions = (user: User): Child => [
-  button(t("Extend…"), () => extend(user), { class: "strong" }),
+  button(t("Renew…"), () => renew(user), { class: "strong" }),
+  user.quotaBytes !== null && button(t("Top up…"), () => addTopUp(user)),
+  button(t("Extend…"), () => extend(user)),
   button(t("Edit…"), () => editUser(user)),
   button(user.enabled ? t("Disable…") : t("Enable…"), () => toggle(user)),
   button(t("Rename…"), () => rename(user)),
@@ -31,11 +34,27 @@ const about = (user: User, action: string, text: string, ...fields: Child[]) => 
   verify: () => requireSameAccount(user),
 });
 
+const renew = (user: User) => ask({
+  ...about(user, t("Renew"), renewalRules, renewalFields(user)),
+  route: "POST /users/{name}/extend",
+  request: values => ({ name: user.name, ...renewal(values) }),
+  preview: outcome,
+  done: resultText,
+});
+
+const addTopUp = (user: User) => ask({
+  ...about(user, t("Top up"), topUpRules, topUpFields()),
+  route: "POST /users/{name}/extend",
+  request: values => ({ name: user.name, ...topUp(values) }),
+  preview: outcome,
+  done: resultText,
+});
+
 const extend = (user: User) => ask({
   ...about(user, t("Extend"), `${limitsText(user)} ${extensionRules}`, extensionFields()),
   route: "POST /users/{name}/extend",
   request: values => ({ name: user.name, ...extension(values) }),
-  done: limitsText,
+  done: resultText,
 });
 
 export const toggle = (user: User) => ask({

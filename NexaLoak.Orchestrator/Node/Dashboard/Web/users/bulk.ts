@@ -8,9 +8,10 @@ import { ask, type Preview } from "../ui/task.js";
 import { facts, isolated, paragraph } from "../ui/widgets.js";
 import { changedSettings, extension, extensionFields, extensionRules, settingFields } from "./editor.js";
 import { currentFilter, selectedNames } from "./filter.js";
+import { renewal, renewalFields, renewalRules, topUp, topUpFields, topUpRules } from "./renewal.js";
 
 type Change = RequestOf<"POST /user-changes">;
-type Kind = Change["action"];
+type Kind = Change["action"] | NonNullable<Change["kind"]>;
 
 interface Action {
   verb: string;
@@ -25,6 +26,8 @@ const grace = (values: Values) => ({ graceDays: values.integer("graceDays") });
 
 const kinds: Record<Kind, Action> = {
   extend: { verb: t("Extend"), text: extensionRules, fields: extensionFields, read: extension },
+  renewal: { verb: t("Renew"), text: renewalRules, fields: renewalFields, read: renewal },
+  top_up: { verb: t("Top up"), text: topUpRules, fields: topUpFields, read: topUp },
   edit: { verb: t("Edit"), text: t("Fields that you leave empty keep their values."), fields: settingFields, read: changedSettings },
   enable: { verb: t("Enable"), text: t("The same links work again, within the account's expiry and quota.") },
   disable: { verb: t("Disable"), text: t("They are disconnected, and cannot connect until you enable them."), danger: true },
@@ -40,6 +43,7 @@ const kinds: Record<Kind, Action> = {
 };
 const shortening: Action = { verb: t("Shorten"), text: t("Accounts with less time left expire."), danger: true };
 const kindOf = (values: Values) => values.text("kind") as Kind;
+const actionOf = (kind: Kind) => kind === "renewal" || kind === "top_up" ? "extend" : kind;
 
 /** One change to the selected users, or to all who match the list's filter. Only the users of the preview change. */
 export function changeUsers(): void {
@@ -66,7 +70,7 @@ function askToChange(title: string, target: Partial<Change>, content: Child): vo
     content,
     confirm: t("Apply"),
     request: (values, previewed) => ({
-      action: kindOf(values),
+      action: actionOf(kindOf(values)),
       ...target,
       ...kinds[kindOf(values)].read?.(values),
       ...previewed && { selection: previewed.selection, ...forceFor(previewed.impact) },

@@ -18,8 +18,11 @@ const solarDay = new Intl.DateTimeFormat(locale, { calendar: "persian", dateStyl
 export const stateBadge = (user: User) => badge(...states[user.state === "active" && user.online ? "online" : user.state]);
 export const usedBytes = (user: User) => user.uploadBytes + user.downloadBytes;
 
+/** What the user may use in the present period; 0 for no limit. */
+export const limitBytes = (user: User) => (user.quotaBytes ?? 0) + user.topUpBytes;
+
 export const usageText = (user: User) =>
-  user.quotaBytes ? t("{used} of {limit}", { used: bytes(usedBytes(user)), limit: bytes(user.quotaBytes) }) : bytes(usedBytes(user));
+  user.quotaBytes ? t("{used} of {limit}", { used: bytes(usedBytes(user)), limit: bytes(limitBytes(user)) }) : bytes(usedBytes(user));
 
 /** An account that expires at midnight is shown with its last day, as it was typed. */
 export const lastDay = (time: string) => new Date(Date.parse(time) - 1).toISOString().slice(0, 10);
@@ -30,6 +33,12 @@ export function expiryText(user: User, format = exactExpiry): string {
   if (!user.expiresAt) return t("never");
   return isolate(format(user.expiresAt)) + (language === "fa" ? ` (${solarDay.format(Date.parse(user.expiresAt) - 1)})` : "");
 }
+
+/** The account after a change, and whether that has left the user unable to connect. */
+export const resultText = (user: User) =>
+  user.state === "active" || user.state === "on_hold"
+    ? limitsText(user)
+    : `${limitsText(user)} ${t("The user cannot connect: {state}.", { state: states[user.state][2] })}`;
 
 export const limitsText = (user: User) =>
   t("Expires: {expiry}. Quota: {quota}.", { expiry: expiryText(user), quota: user.quotaBytes ? bytes(user.quotaBytes) : t("unlimited") });

@@ -16,7 +16,7 @@ const credentials = {
   trojanPassword: t("Trojan password"),
   shadowsocksPassword: t("Shadowsocks password"),
 };
-const usualTerms = Object.fromEntries([30, 90, 365].map(count => [`${count}d`, t("{count:# day|# days}", { count })]));
+export const usualTerms = Object.fromEntries([30, 90, 365].map(count => [`${count}d`, t("{count:# day|# days}", { count })]));
 
 /** The server parses sizes, durations and dates, as it does for the CLI. */
 export function settingFields(user?: User): Child {

@@ -7,7 +7,7 @@ import { ago } from "../ui/format.js";
 import { userLink } from "../ui/route.js";
 import { actions, bar, button, cell, isolated, loaded, pageHeader, paragraph, table } from "../ui/widgets.js";
 import { changeUsers } from "./bulk.js";
-import { expiryText, lastDay, stateBadge, usageText, usedBytes } from "./describe.js";
+import { expiryText, lastDay, limitBytes, stateBadge, usageText, usedBytes } from "./describe.js";
 import { addUser } from "./editor.js";
 import { currentFilter, currentQuery, filterForm, offset, pageSize, selectedNames, turnTo } from "./filter.js";
 import { rowButtons } from "./shortcuts.js";
@@ -82,7 +82,7 @@ const userTable = (users: readonly User[]) => table("users",
     make("th", { scope: "row" }, make("a", { href: userLink(user.name) }, isolated(user.name)),
       user.note && make("span", { class: "note", dir: "auto" }, user.note)),
     cell(stateBadge(user), "state"),
-    cell([usageText(user), user.quotaBytes ? bar(usedBytes(user) / user.quotaBytes) : null], "used"),
+    cell([usageText(user), user.quotaBytes ? bar(usedBytes(user) / limitBytes(user)) : null], "used"),
     cell(expiryText(user, lastDay), user.expiresAt || user.holdSeconds ? "expires" : "wide"),
     cell(ago(user.lastSeenAt), "wide"),
     cell(rowButtons(user), "buttons"))));

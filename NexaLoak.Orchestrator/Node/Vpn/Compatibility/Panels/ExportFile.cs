@@ -42,6 +42,9 @@ internal static class ExportFile
         Number("onHoldMs", (ulong)user.HoldMs);
         Number("deviceLimit", user.Devices);
         Number("quotaBytes", user.QuotaBytes);
+        Number("topUpBytes", Quota.TopUp(user, nowUnixMs));
+        Time("topUpUntil", user.TopUpUntilUnixMs > nowUnixMs ? user.TopUpUntilUnixMs : 0);
+        Time("firstResetAt", user.FirstResetUnixMs > nowUnixMs ? user.FirstResetUnixMs : 0);
         Number("usedBytes", up + down);
         Time("usedSince", Quota.PeriodAt(user, nowUnixMs));
         Number("resetDays", user.ResetDays);
@@ -108,6 +111,9 @@ internal static class ExportFile
                     HoldMs = row.Signed("onHoldMs"),
                     Devices = row.Amount("deviceLimit"),
                     QuotaBytes = row.Bytes("quotaBytes"),
+                    TopUpBytes = row.Bytes("topUpBytes"),
+                    TopUpUntilUnixMs = row.Time("topUpUntil"),
+                    FirstResetUnixMs = row.Time("firstResetAt"),
                     UsedBytes = row.Bytes("usedBytes"),
                     CountedFromUnixMs = row.Time("usedSince"),
                     ResetDays = row.Amount("resetDays"),

@@ -110,7 +110,9 @@ internal sealed class SubscriptionDesk(
         {
             ["profile-title"] = $"base64:{title}",
             ["profile-update-interval"] = UpdateHours.ToString(CultureInfo.InvariantCulture),
-            ["subscription-userinfo"] = string.Create(CultureInfo.InvariantCulture, $"upload={up}; download={down}; total={user.QuotaBytes}; expire={user.ExpiresUnixMs / 1_000}"),
+            ["subscription-userinfo"] = string.Create(
+                CultureInfo.InvariantCulture,
+                $"upload={up}; download={down}; total={Quota.Limit(user, now)}; expire={user.ExpiresUnixMs / 1_000}"),
             ["profile-web-page-url"] = address,
             ["cache-control"] = "no-store",
 

@@ -60,7 +60,9 @@ internal static class TrafficText
     {
         (ulong up, ulong down) = Quota.Used(user, traffic, nowUnixMs);
         string period = Quota.NextReset(user, nowUnixMs) is not 0 and var reset ? $" until {Words.Moment(reset)}" : "";
-        return user.QuotaBytes > 0 ? $"{ByteSize.Describe(up + down)} of {ByteSize.Describe(user.QuotaBytes)} used{period}" : up + down > 0 ? $"{ByteSize.Describe(up + down)} used" : "";
+        return user.QuotaBytes > 0 ? $"{ByteSize.Describe(up + down)} of {ByteSize.Describe(Quota.Limit(user, nowUnixMs))} used{period}"
+            : up + down > 0 ? $"{ByteSize.Describe(up + down)} used"
+            : "";
     }
 
     private static string[] Row(string name, Figures figures) =>

@@ -35,6 +35,7 @@ internal static class UserMapping
             user.Note
         )
         {
+            TopUpBytes = Quota.TopUp(user, nowUnixMs),
             Online = traffic.IsOnline(nowUnixMs),
             RefusedDevices = fleet.Devices.CountRefused(user.Number),
             LastFetchAt = Timestamp.OrNull(traffic.FetchedUnixMs),

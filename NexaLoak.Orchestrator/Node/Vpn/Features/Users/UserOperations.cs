@@ -63,7 +63,7 @@ internal static class UserOperations
     public static readonly ApiOperation<ExtendUserRequest, UserResponse> Extend = Change<ExtendUserRequest>(
         "extendUser",
         "POST /users/{name}/extend",
-        "Add time or data to an account, or take time back. What is unlimited stays unlimited.",
+        "Renew or top up an account, add time or data, or take time back. What is unlimited stays unlimited.",
         request => request.Name,
         (users, request, cancellation) => users.ExtendAsync(request, cancellation)
     );

@@ -163,8 +163,26 @@ internal sealed class UserService(
     }
 
     /// <summary>Adds time or data to what the user has when the change commits.</summary>
-    public Task<UserResponse> ExtendAsync(ExtendUserRequest request, CancellationToken cancellationToken) =>
-        ChangeAsync(request.Name, ChangeMapping.ForExtension(request.Days, request.Bytes, request.By), cancellationToken);
+    public async Task<UserResponse> ExtendAsync(ExtendUserRequest request, CancellationToken cancellationToken)
+    {
+        ChangeUsers change = ChangeMapping.ForExtension(request.Days, request.Bytes, request.By, request.Kind);
+        if (request.Kind is not null)
+        {
+            await requests.WaitForVersionAsync(6, cancellationToken);
+            FleetUser user = UserLookup.Get((await updates.ReadAsync(cancellationToken)).Users, request.Name);
+            if (Purchases.LacksTime(user, change, NowUnixMs))
+            {
+                throw OperatorException.Invalid(
+                    Message.Of(
+                        "purchase_lacks_time",
+                        $"{user.Name:name} has expired, and could not use the data. Renew with a time, such as 30d."
+                    )
+                );
+            }
+        }
+
+        return await ChangeAsync(request.Name, change, cancellationToken);
+    }
 
     /// <summary>Replaces the UUID and the token. During the grace period the old ones work, and lead to the new links.</summary>
     public async Task<UserResponse> RenewAsync(RenewUserRequest request, CancellationToken cancellationToken)

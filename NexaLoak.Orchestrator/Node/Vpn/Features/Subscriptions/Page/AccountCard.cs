@@ -25,7 +25,7 @@ internal static class AccountCard
         string bar =
             user.QuotaBytes == 0
                 ? ""
-                : $"""<progress aria-label="{text.Used}" value="{page.UsedBytes}" max="{user.QuotaBytes}"></progress>""";
+                : $"""<progress aria-label="{text.Used}" value="{page.UsedBytes}" max="{Quota.Limit(user, now)}"></progress>""";
         string support =
             page.SupportUrl.Length == 0
                 ? ""
@@ -52,7 +52,7 @@ internal static class AccountCard
         }
 
         yield return (text.Used, Size(page.UsedBytes));
-        yield return (text.Limit, user.QuotaBytes == 0 ? text.NoLimit : Size(user.QuotaBytes));
+        yield return (text.Limit, user.QuotaBytes == 0 ? text.NoLimit : Size(Quota.Limit(user, now)));
         if (Quota.NextReset(user, now) is > 0 and var reset && FleetRules.IsTime(reset) && !user.IsExpired(reset))
         {
             yield return (text.Reset, Time(reset));

@@ -24,9 +24,14 @@ internal static class BulkChanges
         }
 
         await context.Get<FleetRequests>().WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, context.Cancellation);
+        if (request.Kind is not null)
+        {
+            await context.Get<FleetRequests>().WaitForVersionAsync(6, context.Cancellation);
+        }
+
         FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
         FleetUser[] matched = Select(request, fleet, context);
-        FleetUser[] changed = Array.FindAll(matched, user => change.Removes || UserChanges.Apply(user, change, now) != user);
+        FleetUser[] changed = Array.FindAll(matched, user => change.Removes || Purchases.Apply(fleet, user, change, now) != user);
         change.Selection = UserSelections.Of(changed);
         AccessImpact? impact = change.Patch is { HasGroups: true }
             ? context.Get<ImpactCheck>().Require(fleet, changed.Select(user => UserChanges.Apply(user, change, now)), request.Force)
@@ -49,7 +54,7 @@ internal static class BulkChanges
 
         return Describe(request, matched, changed, context) with
         {
-            Action = change.AddMs < 0 ? "shorten" : request.Action,
+            Action = change.AddMs < 0 ? "shorten" : request.Kind ?? request.Action,
             Impact = impact,
             Notice = request.Action is "delete" or "disable" ? UnmanagedAccess.WarnOf(fleet, changed) : null,
         };
@@ -85,14 +90,14 @@ internal static class BulkChanges
         Require(hasSettings || request.Action != "edit", "There is nothing to change. Give a setting, such as the quota.");
         Require(!hasSettings || request.Action == "edit", "Settings such as the quota need the action 'edit'.");
         Require(
-            request is { Action: "extend" } or { Days: null, Bytes: null, By: null },
-            "'days', 'bytes' and 'by' need the action 'extend'."
+            request is { Action: "extend" } or { Days: null, Bytes: null, By: null, Kind: null },
+            "'days', 'bytes', 'by' and 'kind' need the action 'extend'."
         );
         Require(request is { Action: "renew" } or { GraceDays: null, Exposed: null }, "'graceDays' and 'exposed' need the action 'renew'.");
         return request.Action switch
         {
             "edit" or "renew" => edit,
-            "extend" => ChangeMapping.ForExtension(request.Days, request.Bytes, request.By),
+            "extend" => ChangeMapping.ForExtension(request.Days, request.Bytes, request.By, request.Kind),
             "enable" or "disable" => new ChangeUsers { Patch = new PatchUser { IsOff = request.Action == "disable" } },
             "reset" => new ChangeUsers { Patch = new PatchUser { ResetsUsage = true } },
             "delete" => new ChangeUsers { Removes = true, ExpectedState = request.State ?? "" },

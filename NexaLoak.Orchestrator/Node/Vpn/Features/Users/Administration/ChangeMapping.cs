@@ -49,8 +49,23 @@ internal static class ChangeMapping
         return change;
     }
 
-    /// <summary>The change that adds time, data or both, or takes time back.</summary>
-    public static ChangeUsers ForExtension(double? days, ulong? bytes, string? by)
+    /// <summary>The change that adds time, data or both, or takes time back. With a kind, it is a renewal or a top-up.</summary>
+    public static ChangeUsers ForExtension(double? days, ulong? bytes, string? by, string? kind)
+    {
+        ChangeUsers change = ForExtension(days, bytes, by);
+        change.Purchase = kind switch
+        {
+            null => Purchase.Unspecified,
+            ExtendUserRequest.Renewal => Purchase.Renewal,
+            ExtendUserRequest.TopUp => Purchase.TopUp,
+            _ => throw Unreadable(kind, $"is not a kind of extension. Use {ExtendUserRequest.Renewal} or {ExtendUserRequest.TopUp}."),
+        };
+        Require(kind is null || change.AddMs >= 0, Message.Of("purchase_takes_time", $"A renewal or a top-up cannot take time back."));
+        Require(change is not { Purchase: Purchase.TopUp, AddBytes: 0 }, "A top-up needs an amount of data, such as 10GB.");
+        return change;
+    }
+
+    private static ChangeUsers ForExtension(double? days, ulong? bytes, string? by)
     {
         if (by is not null)
         {

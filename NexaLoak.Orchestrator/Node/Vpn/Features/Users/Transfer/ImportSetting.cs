@@ -51,6 +51,12 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
         new("groups", user => user.Groups, (from, to) => to.Groups = from.Groups),
         new("note", user => user.Note, (from, to) => to.Note = from.Note),
         new("link settings", user => user.LinkSettings, (from, to) => to.LinkSettings = from.LinkSettings),
+        new(
+            "top-up",
+            user => $"{user.TopUpBytes} {user.FirstResetUnixMs}",
+            (from, to) =>
+                (to.TopUpBytes, to.TopUpUntilUnixMs, to.FirstResetUnixMs) = (from.TopUpBytes, from.TopUpUntilUnixMs, from.FirstResetUnixMs)
+        ),
     ];
 
     private readonly string _unset = Value(new UserRecord());
