@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Contracts;
 internal abstract record UserSettings(
     [property: Description("When access ends. Null for never. Sending it, even as null, ends an on-hold period.")]
         DateTimeOffset? ExpiresAt = null,
-    [property: Description("Duration of access, counted from the first connection. Null for none.")] double? HoldSeconds = null,
+    [property: Description("Duration of access, counted from the first real use. Null for none.")] double? HoldSeconds = null,
     [property: Description("Must not be null.")] bool? Enabled = null,
     [property: Description("Traffic limit per period. Null or 0 for unlimited.")] ulong? QuotaBytes = null,
     [property: Description("Length of the quota period, at most 3660. Null or 0 for a period that never ends.")] uint? ResetDays = null,
@@ -22,7 +22,7 @@ internal abstract record UserSettings(
     [Description("Instead of expiresAt, text such as '30 days', '+30d', '2027-01-31' or 'never'.")]
     public string? ExpiresText { get; init; }
 
-    [Description("Whether the duration in expiresText counts from the first connection.")]
+    [Description("Whether the duration in expiresText counts from the first real use.")]
     public bool? OnHold { get; init; }
 
     [Description("Instead of quotaBytes, text such as '1,5GB', '+10GB' or 'unlimited'.")]

@@ -27,7 +27,7 @@ internal static class UserOptions
 
     private static readonly Option<bool> OnHold = new("--on-hold")
     {
-        Description = "Start the --expires period at the user's first connection.",
+        Description = "Start the --expires period with the user's first real use. A latency test does not start it.",
     };
 
     private static readonly Option<string?> Quota = new Option<string?>("--quota")

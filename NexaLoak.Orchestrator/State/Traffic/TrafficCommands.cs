@@ -74,6 +74,14 @@ internal static class TrafficCommands
                 {
                     var passed = new UsageShare(node.RaftId, part.UsersUp[i], part.UsersDown[i]);
                     UserTraffic counted = users.GetValueOrDefault(number) ?? fleet.Traffic.Users.GetValueOrDefault(number, UserTraffic.None);
+                    bool isUsed = activates && (passed.Up > 0 || passed.Down > 0);
+                    if (user.HoldMs > 0 && FirstUse.IsEnabled(fleet))
+                    {
+                        ulong excess = FirstUse.Excess(counted, passed.Up + passed.Down, nowUnixMs);
+                        isUsed = excess >= FirstUse.Bytes;
+                        counted = counted with { OnHoldBytes = isUsed ? 0 : excess };
+                    }
+
                     if (hour == now)
                     {
                         lastSeen.Add(counted.SeenUnixMs);
@@ -83,7 +91,7 @@ internal static class TrafficCommands
                     users[number] = isGuarded
                         ? Count(counted, user, hour, passed, part.IsBeforeReset && RevisionInputs.IsEnabled(fleet), nowUnixMs)
                         : CountUnguarded(counted, user, hour, passed, nowUnixMs);
-                    named[number] = activates && (passed.Up > 0 || passed.Down > 0) ? user.Activated(nowUnixMs) : user;
+                    named[number] = isUsed ? user.Activated(nowUnixMs) : user;
                 }
             }
         }

@@ -26,6 +26,9 @@ internal sealed record UserTraffic
     /// <summary>That app's name and version; empty if it is unknown.</summary>
     public string App { get; init; } = "";
 
+    /// <summary>Of a user on hold: the <see cref="FirstUse.Excess"/> at the last report.</summary>
+    public ulong OnHoldBytes { get; init; }
+
     /// <summary>The usage of the period that was counted in last.</summary>
     public Usage Latest { get; init; } = Usage.None;
 
@@ -42,7 +45,8 @@ internal sealed record UserTraffic
     /// <summary>Its part of the state hash.</summary>
     public ulong DigestAs(ulong user) =>
         RowDigest.Of(_days, user, (ulong)SeenUnixMs, Latest.Digest, Other?.Digest ?? 0)
-        ^ (FetchedUnixMs == 0 ? 0 : RowDigest.Of(Encoding.UTF8.GetBytes(App), user, (ulong)FetchedUnixMs));
+        ^ (FetchedUnixMs == 0 ? 0 : RowDigest.Of(Encoding.UTF8.GetBytes(App), user, (ulong)FetchedUnixMs))
+        ^ (OnHoldBytes == 0 ? 0 : RowDigest.Of([], user, OnHoldBytes));
 
     /// <summary>Whether the user is connected and does something.</summary>
     public bool IsOnline(long nowUnixMs) => SeenUnixMs != 0 && Math.Abs(nowUnixMs - SeenUnixMs) < OnlineMs;
@@ -84,6 +88,7 @@ internal sealed record UserTraffic
         SeenUnixMs = SeenUnixMs,
         FetchedUnixMs = FetchedUnixMs,
         App = App,
+        OnHoldBytes = OnHoldBytes,
         PeriodUnixMs = Latest.PeriodUnixMs,
         Up = Latest.Up,
         Down = Latest.Down,
@@ -100,6 +105,7 @@ internal sealed record UserTraffic
         SeenUnixMs = record.SeenUnixMs,
         FetchedUnixMs = record.FetchedUnixMs,
         App = record.App,
+        OnHoldBytes = record.OnHoldBytes,
         Latest = Usage.From(record.PeriodUnixMs, record.Up, record.Down, record.Shares),
         Other = record.Other is { } other ? Usage.From(other.PeriodUnixMs, other.Up, other.Down, other.Shares) : null,
         Days = History.From(record.Days),

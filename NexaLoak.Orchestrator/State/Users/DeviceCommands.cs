@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -26,7 +27,7 @@ internal static class DeviceCommands
 
         FleetDevices devices = report.IsFirst ? fleet.Devices.Without(node.Name) : fleet.Devices;
         devices = devices.With(node.Name, report.Users.Select(user => (user.User, Find(user) is { Devices: > 0 } ? user.Devices : (IList<uint>)[])));
-        FleetUsers users = fleet.Users.Set(
+        FleetUsers users = FirstUse.IsEnabled(fleet) ? fleet.Users : fleet.Users.Set(
             report.Users.Where(user => user.Devices.Count > 0).Select(Find).OfType<FleetUser>().Select(user => user.Activated(origin.TimeUnixMs)));
         IEnumerable<ulong> changed = devices.Devices.ChangesSince(fleet.Devices.Devices).Select(device => device.Key.User);
         return Transition.Accepted(fleet with { Users = users, Devices = devices.Judge(users, changed) });

@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Fleet.Users;
 
 /// <summary>
-/// From where users are connected, over all servers together: of those who may use a number of devices only, and of those whose time begins with the first connection. When there are too many, those
+/// From where users with a device limit are connected, over all servers together. When there are too many devices, those
 /// stay that came last: a phone that has changed its network need not wait until its old address is forgotten.
 /// </summary>
 internal sealed record FleetDevices

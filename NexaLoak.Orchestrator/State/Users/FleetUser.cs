@@ -122,9 +122,6 @@ internal sealed record FleetUser
     /// <summary>Whether the address still counts that another panel gave the user: it ends with the UUID that the user had then.</summary>
     public bool HasPanelToken(long nowUnixMs) => PanelToken.Length > 0 && (LastId.Length == 0 || nowUnixMs < LastIdUntilUnixMs);
 
-    /// <summary>Whether servers tell the fleet from where the user is connected.</summary>
-    public bool IsWatched => Devices > 0 || HoldMs > 0;
-
     /// <summary>Whether the user is in a group, or is not if <see cref="Outside"/> precedes it. An empty name means everybody.</summary>
     public bool IsIn(string group) =>
         group is [Outside, .. var other] ? !IsIn(other) : group.Length == 0 || Groups.Split(',').Contains(group);

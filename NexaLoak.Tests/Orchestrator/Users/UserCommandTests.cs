@@ -92,6 +92,7 @@ internal sealed class UserCommandTests : VpnNodeTests
         Assert.That((await RunAsync("users", "list")).Output.Single(), Is.EqualTo("anna: on hold, for 30 days from the first connection on, 0 of 1 devices connected"));
 
         using TcpClient first = await GetThroughAsync(anna);
+        await first.GetStream().ReadExactlyAsync(new byte[2 * ByteSource.Megabyte]).AsTask().WaitAsync(Eventually.Limit);
         await Eventually.HoldsAsync(async () => (await RunAsync("users", "list")).Output.Single() is var line && line.StartsWith("anna: on, until ", StringComparison.Ordinal) && line.EndsWith(" 1 of 1 devices connected", StringComparison.Ordinal), "the fleet has seen it");
 
         using TcpClient next = await ConnectAsync(anna, "127.0.0.2");

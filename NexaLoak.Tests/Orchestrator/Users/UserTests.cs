@@ -117,9 +117,11 @@ public sealed class UserTests
     }
 
     [Test]
-    public void The_time_of_a_user_on_hold_begins_with_the_first_connection()
+    public void In_a_released_log_the_first_connection_starts_an_on_hold_period()
     {
-        FleetState state = Fleet(new UserRecord { Name = "anna", Id = First, HoldMs = 1_000 });
+        var state = new FleetState();
+        state.Send(FleetBuilder.AgreeBefore(Command.KindOneofCase.RenameUser));
+        Save(state, new UserRecord { Name = "anna", Id = First, HoldMs = 1_000 });
         state.Send(FleetBuilder.Register(1));
         FleetUsers before = state.View.Fleet.Users;
         Assert.That(Ids(before, Now + 10_000), Is.EqualTo([First]));
@@ -137,10 +139,10 @@ public sealed class UserTests
     [TestCase(0UL, true, false)]
     [TestCase(1UL, true, true)]
     [TestCase(1UL, false, false)]
-    public void The_first_counted_byte_starts_an_on_hold_period_but_not_in_an_old_log(ulong bytes, bool hasPatches, bool starts)
+    public void In_a_released_log_the_first_byte_starts_an_on_hold_period_unless_it_is_older(ulong bytes, bool hasPatches, bool starts)
     {
         var state = new FleetState();
-        state.Send(hasPatches ? FleetBuilder.Agree() : FleetBuilder.AgreeBefore(Command.KindOneofCase.PatchUser));
+        state.Send(FleetBuilder.AgreeBefore(hasPatches ? Command.KindOneofCase.RenameUser : Command.KindOneofCase.PatchUser));
         state.Send(FleetBuilder.Register(1));
         Save(state, new UserRecord { Name = "anna", Id = First, HoldMs = 1_000 });
         var part = new TrafficPart { Hour = uint.MaxValue, Users = { 1 }, UsersUp = { 0 }, UsersDown = { bytes } };

@@ -50,7 +50,7 @@ internal sealed class DeviceWatch(
         FleetData fleet = state.View.Fleet;
         foreach ((ulong number, _, FleetUser? user) in fleet.Users.ByNumber.ChangesSince(_users.ByNumber))
         {
-            _ = user is { IsWatched: true } ? _watched.Add(number) : _watched.Remove(number);
+            _ = user is { Devices: > 0 } ? _watched.Add(number) : _watched.Remove(number);
         }
 
         _users = fleet.Users;
