@@ -52,9 +52,12 @@ internal static class Disclosure
     /// The view for a subscription: <see cref="ToUser"/>, filled up with public servers so that an app can fail over without an update.
     /// That reveals nothing, because the subscription URL resolves to them.
     /// </summary>
-    public static FleetData ToSubscription(FleetData fleet, ulong user)
+    /// <param name="fleet">The state.</param>
+    /// <param name="user">The user's number.</param>
+    /// <param name="hasAccess">Whether the user may connect. Otherwise, the view has no private server.</param>
+    public static FleetData ToSubscription(FleetData fleet, ulong user, bool hasAccess = true)
     {
-        FleetData own = ToUser(fleet, user);
+        FleetData own = ToUser(hasAccess ? fleet : ToAnyone(fleet), user);
         int missing = fleet.Containment.IsOn ? ServersForFailover - own.Nodes.Values.Count(node => fleet.Server(node).Serves) : 0;
         if (missing <= 0)
         {

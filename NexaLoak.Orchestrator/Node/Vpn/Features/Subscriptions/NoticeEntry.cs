@@ -5,6 +5,9 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>An entry whose title is a message for the user. Apps refuse a subscription without a server.</summary>
 internal static class NoticeEntry
 {
+    /// <summary>Whether an entry is one.</summary>
+    public static bool Is(ClientServer entry) => entry is { Host: "127.0.0.1", Port: 1 } && entry.Id == Guid.Empty.ToString();
+
     /// <summary>The entry. It never answers, so no traffic leaves without the VPN.</summary>
     public static ClientServer Of(string message) =>
         new()

@@ -61,12 +61,18 @@ internal sealed record ProfilePlan(IReadOnlyList<FailoverGroup> Groups, DirectSi
             usable = [NoticeEntry.Of($"No server supports this app. {(core.IsXray ? "Use the links" : "Use an app with Xray")}")];
         }
 
+        // Beside servers, a notice is only a location.
+        ClientServer[] automatic = usable.All(NoticeEntry.Is) ? usable : [.. usable.Where(entry => !NoticeEntry.Is(entry))];
+
         var titles = new UniqueTitles(ReservedTitles);
         (string Location, string Name)[] locations = [.. Locations.In(usable).Select(one => (one, titles.Add(one)))];
         Dictionary<ClientServer, ClientServer> named = [];
         Dictionary<ClientServer, ClientServer> copies = [];
         return new ProfilePlan(
-            [Group(Auto, usable), .. locations.Select(one => Group(one.Name, [.. usable.Where(entry => entry.Location == one.Location)]))],
+            [
+                Group(Auto, automatic),
+                .. locations.Select(one => Group(one.Name, [.. usable.Where(entry => entry.Location == one.Location)])),
+            ],
             direct with
             {
                 Domains = [.. LocalDomains.Union(direct.Domains)],

@@ -49,7 +49,7 @@ internal sealed class SubscriptionDesk(
         return user is null ? null
             : ServerAssignment.IsMeant(query) ? await assignment.FindAsync(user, query, cancellationToken).ConfigureAwait(false)
             : SubscriptionForms.For(PanelUrls.For(query.Token, user, fleet)?.Apply(query) ?? query) is { } form
-                ? Write(Disclosure.ToSubscription(fleet, user.Number), user, query, form, now)
+                ? Write(Disclosure.ToSubscription(fleet, user.Number, user.IsServed(now)), user, query, form, now)
             : null;
     }
 
@@ -74,7 +74,10 @@ internal sealed class SubscriptionDesk(
         string WhyNot() => !user.IsServed(now) ? StateOf(user, fleet.Traffic, now)
             : fleet.Containment.IsOn && order.Count == 0 ? Waiting
             : NoServer;
-        IReadOnlyList<ClientServer> servers = hasAccess ? all : [NoticeEntry.Of(WhyNot())];
+
+        // Outline fetches its key at every connection, and has no place for a notice beside it.
+        bool isLapsed = form is not SubscriptionForm.Outline && LapsedAccounts.KeepsEntries(user, fleet.Traffic, now);
+        IReadOnlyList<ClientServer> servers = hasAccess ? all : [.. isLapsed ? all : [], NoticeEntry.Of(WhyNot())];
 
         // Where a name is blocked, another one that the fleet serves may not be.
         string host = query.Host.Split(':')[0].ToLowerInvariant();
@@ -140,9 +143,9 @@ internal sealed class SubscriptionDesk(
             fetches.Add(user.Number, query.Agent, now);
         }
 
-        if (news.Length > 0)
+        if ((isLapsed ? WhyNot() : news.LastOrDefault()) is { } latest)
         {
-            headers["announce"] = $"base64:{Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(news[^1], AnnouncementLength)))}";
+            headers["announce"] = $"base64:{Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(latest, AnnouncementLength)))}";
         }
 
         return new Subscription(type, headers, body) { ServedUser = hasAccess ? user.Number : 0 };

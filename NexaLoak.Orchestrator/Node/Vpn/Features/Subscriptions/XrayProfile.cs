@@ -18,7 +18,7 @@ internal static class XrayProfile
         IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, ClientCore? core = null)
     {
         // Some apps update their core separately, so an old app that could use nothing may have a new one.
-        core = core is not null && servers.Any(core.CanUse) ? core : ClientCore.Xray;
+        core = core is not null && servers.Any(server => core.CanUse(server) && !NoticeEntry.Is(server)) ? core : ClientCore.Xray;
         servers = core.IsOldXray ? [.. servers.Select(server => server with { Fragment = null })] : servers;
         ProfilePlan plan = ProfilePlan.For(core, servers, direct, mode);
 
