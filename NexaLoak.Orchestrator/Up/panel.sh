@@ -122,6 +122,8 @@ stop_panel() {
 
 engine_runs() { grep -qszxE '(/run/nexaloak-data-plane/files/engine)?/var/lib/nexaloak/vpn[.]json' /proc/[0-9]*/cmdline; }
 
+print_engine() { if engine_runs; then echo "engine runs"; fi; }
+
 # give_back NODE: stops the fleet's engine, and starts the panel.
 give_back() {
     local action=start deadline=$((SECONDS + 5))

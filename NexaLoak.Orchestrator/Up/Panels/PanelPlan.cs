@@ -10,6 +10,8 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
 
     private const int MaxLines = 100;
 
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
+
     /// <summary>What the checks have read; <c>null</c> if an earlier run has taken the ports, or the panel cannot be read.</summary>
     public (PanelSnapshot Snapshot, PanelConversion Conversion, PanelReview Review)? Content { get; private init; }
 
@@ -68,6 +70,11 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
         async Task<PanelPlan?> ReadAsync()
         {
             PanelSnapshot snapshot = await plan.TakeSnapshotAsync(cancellationToken);
+            if (!isNew)
+            {
+                await plan.AwaitPanelAsync(snapshot.Setup, mayGiveBack: !isRepeated && !request.IsDryRun, cancellationToken);
+            }
+
             var conversion = await PanelConversion.RunAsync(
                 snapshot,
                 plan.Workspace,
@@ -101,6 +108,32 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
             {
                 progress.Detail($"{label}: {line}");
             }
+        }
+    }
+
+    // The fleet's own answers must not become the reference, and a panel that has just got its ports back may still be starting.
+    private async Task AwaitPanelAsync(PanelSetup setup, bool mayGiveBack, CancellationToken cancellationToken)
+    {
+        if (mayGiveBack)
+        {
+            await Service.GiveBackAsync(FleetDirectory.Founder, cancellationToken);
+        }
+        else if (await Service.HasEngineAsync(cancellationToken))
+        {
+            throw new OperatorException(
+                $"The fleet still has the ports of {Service.Kind}, so the panel cannot be asked. On {Server.Host}, run "
+                    + $"'nexaloak vpn stop {FleetDirectory.Founder}', restart the panel, and try again."
+            );
+        }
+
+        if (setup.Subscription is { } listener)
+        {
+            await Polling.UntilAsync(
+                () => Service.ListensAsync(listener, cancellationToken),
+                listens => listens,
+                StartTimeout,
+                cancellationToken
+            );
         }
     }
 }

@@ -79,6 +79,24 @@ internal sealed record PanelService(ServerConnection Server, string Description)
             ? found
             : null;
 
+    /// <summary>Whether the fleet's engine runs on the server. It then answers on the panel's ports.</summary>
+    public async Task<bool> HasEngineAsync(CancellationToken cancellationToken) =>
+        (await Server.RunAsync("find the fleet's engine", Script("print_engine"), input: null, cancellationToken)).Contains(
+            "engine runs",
+            StringComparison.Ordinal
+        );
+
+    /// <summary>Whether something accepts connections at a listener.</summary>
+    public async Task<bool> ListensAsync(PanelSubscription listener, CancellationToken cancellationToken)
+    {
+        await using PipedProcess pipe = await Server.StartAsync(
+            $"connect to {listener.Place}",
+            Script("connect", SshConnection.Marker, listener.Place),
+            cancellationToken
+        );
+        return (await pipe.ReadUntilAsync("listener", cancellationToken)).AfterMarker == "open";
+    }
+
     /// <summary>Keeps the node's engine stopped, and the panel running.</summary>
     public Task GiveBackAsync(string node, CancellationToken cancellationToken) =>
         Server.RunAsync($"start {Kind}", Script("give_back", node), input: null, cancellationToken);
