@@ -144,6 +144,9 @@ internal sealed class PanelReview
         string? prefix = listener.PublicPrefix(domain);
         string urls = prefix is null ? $"that your proxy passes to {listener.Place}" : $"at {prefix}";
         Kept.Add($"the subscription URLs {urls}, in the format that each app gets today");
+        Notes.Add(
+            $"Lists of links also get entries titled 'Any server'. They use the name {domain}, and so survive a change of addresses."
+        );
 
         // The usual recipes serve the panel under the same name as the links.
         string token = reference.Samples[0].Url.Split('/')[^1];

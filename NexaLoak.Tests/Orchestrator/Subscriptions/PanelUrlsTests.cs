@@ -31,6 +31,15 @@ internal sealed class PanelUrlsTests
         Assert.That(answer.Headers.ContainsKey("routing"), Is.EqualTo(token == OldToken));
     }
 
+    [TestCase(OldToken, true)]
+    [TestCase(NewToken, false)]
+    public void The_old_URL_keeps_the_links_that_the_apps_main_core_cannot_use(string token, bool isListed)
+    {
+        Subscription answer = Ask($$"""{ {{Kept}} }""", new(token) { Agent = "sing-box/1.13.2", Form = "links" });
+
+        Assert.That(Encoding.UTF8.GetString(Convert.FromBase64String(answer.Body)).Contains("type=xhttp"), Is.EqualTo(isListed));
+    }
+
     [Test]
     public void A_title_has_the_users_name() =>
         Assert.That(Encoding.UTF8.GetString(Convert.FromBase64String(Ask("{}", new(OldToken)).Body)), Does.Contain("#for%20carl"));
@@ -54,6 +63,9 @@ internal sealed class PanelUrlsTests
               "inbounds": [{
                 "port": 443, "protocol": "vless", "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
                 "nexaloak": { "paths": [{ "title": "for {user}" }] }
+              }, {
+                "port": 8443, "protocol": "vless", "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
+                "streamSettings": { "network": "xhttp" }
               }],
               "outbounds": [{ "protocol": "freedom" }]
             }

@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
@@ -58,6 +59,7 @@ internal sealed class SubscriptionDesk(
         SubscriptionForm form = format.Form;
         bool hasFailover = form is SubscriptionForm.Xray or SubscriptionForm.SingBox or SubscriptionForm.Clash;
         ParsedConfig config = ConfigOf(fleet);
+        PanelUrls? panel = PanelUrls.For(query.Token, user, fleet);
         (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, now);
         IReadOnlyList<OrderedServer> order = ServerOrder.For(fleet, user, query.Network, query.Country, now, hasFailover);
         IReadOnlyList<ClientServer> direct =
@@ -106,7 +108,9 @@ internal sealed class SubscriptionDesk(
             // Indentation would double its size.
             SubscriptionForm.Xray => (
                 "application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct, config.Failover, format.Core).ToJsonString()),
-            _ => ("text/plain; charset=utf-8", LinkList.Of(servers, format.Core)),
+
+            // A panel lists every link, and an app may have a second core for some, as v2rayNG has for Hysteria2.
+            _ => ("text/plain; charset=utf-8", LinkList.Of(servers, panel is { Formats.Count: > 0 } ? ClientCore.Xray : format.Core)),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
         var headers = new Dictionary<string, string>
@@ -128,7 +132,7 @@ internal sealed class SubscriptionDesk(
             headers["support-url"] = fleet.Branding.SupportUrl;
         }
 
-        foreach ((string name, string value) in PanelUrls.For(query.Token, user, fleet)?.Headers ?? [])
+        foreach ((string name, string value) in panel?.Headers ?? [])
         {
             headers[name] = value;
         }
