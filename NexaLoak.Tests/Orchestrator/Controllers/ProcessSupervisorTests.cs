@@ -41,6 +41,22 @@ internal sealed class ProcessSupervisorTests
     }
 
     [Test]
+    public async Task A_deliberate_restart_of_the_data_plane_ends_a_series_of_crashes()
+    {
+        await using var program = new SupervisedModel();
+        string[] reasons = ["It was killed.", "It was killed.", "It was killed.", ProcessSupervisor.StoppedOnPurpose];
+        foreach ((int index, string reason) in reasons.Index())
+        {
+            await RequestAsync(program, isRestart: false);
+            program.Time.Advance(TimeSpan.FromSeconds(15));
+            program.Crash(reason);
+            await Eventually.Holds(() => program.Stops == index + 1, "the exit is noticed");
+
+            Assert.That(program.Health.DegradedSince.HasValue, Is.EqualTo(index == 2));
+        }
+    }
+
+    [Test]
     public async Task A_failed_restart_is_reported_and_retried_although_the_old_process_runs()
     {
         await using var program = new SupervisedModel(isRunning: true) { CanStart = false };

@@ -69,7 +69,7 @@ internal sealed class SupervisedModel : ISupervisedProgram, IAsyncDisposable
 
     public CpuTime ReadCpuTime() => Load is { } load ? new(TimeSpan.FromSeconds(1), Time.GetElapsedTime(0) * load, default) : default;
 
-    public void Crash() => _exit?.TrySetResult("It was killed.");
+    public void Crash(string reason = "It was killed.") => _exit?.TrySetResult(reason);
 
     public Task<ProgramState> InspectAsync(CancellationToken cancellationToken) =>
         Task.FromResult(

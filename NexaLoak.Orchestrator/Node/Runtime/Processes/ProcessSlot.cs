@@ -65,11 +65,14 @@ internal sealed class ProcessSlot(string title, ChildLauncher launcher, DataPlan
     /// <inheritdoc/>
     public async Task<string> WaitForExitAsync(CancellationToken cancellationToken)
     {
-        string reason =
-            dataPlane is null
-                ? Describe(await _child!.Exited.WaitAsync(cancellationToken), new ProgramOutcome(false, _child.LastLines).LastLine)
-            : await dataPlane.WaitForExitAsync(name, cancellationToken) is { Pid: > 0 } exit ? Describe(exit.ExitCode, exit.LastLine)
-            : $"It stopped together with {DataPlaneClient.Unit}.";
+        string reason = dataPlane is null
+            ? Describe(await _child!.Exited.WaitAsync(cancellationToken), new ProgramOutcome(false, _child.LastLines).LastLine)
+            : await dataPlane.WaitForExitAsync(name, cancellationToken) switch
+            {
+                { IsStopping: true } => ProcessSupervisor.StoppedOnPurpose,
+                { Pid: > 0 } exit => Describe(exit.ExitCode, exit.LastLine),
+                _ => $"It stopped together with {DataPlaneClient.Unit}.",
+            };
         _runningLabel = null;
         return reason;
     }

@@ -21,6 +21,9 @@ internal sealed partial class ProcessSupervisor(
     ILogger logger
 ) : IDisposable
 {
+    /// <summary>The reason for an exit that is no crash. An operator restarts the data plane to fix the cause of earlier ones.</summary>
+    public const string StoppedOnPurpose = $"It was stopped with {DataPlaneClient.Unit}.";
+
     // A program that exits sooner has failed to start.
     private static readonly TimeSpan MinRun = TimeSpan.FromSeconds(3);
 
@@ -103,7 +106,11 @@ internal sealed partial class ProcessSupervisor(
             return;
         }
 
-        if (runTime >= MinRun)
+        if (reason == StoppedOnPurpose)
+        {
+            ForgetCrashes();
+        }
+        else if (runTime >= MinRun)
         {
             RecordCrash(reason);
         }

@@ -137,8 +137,8 @@ internal sealed class DataPlaneHost(
         // The caller of a cancelled wait may have started the next engine already.
         cancellationToken.ThrowIfCancellationRequested();
         Forget();
-        return end.Pid == 0
-            ? $"The VPN service stopped together with {DataPlaneClient.Unit}. See 'journalctl -u {DataPlaneClient.Unit}'."
+        return end.IsStopping ? ProcessSupervisor.StoppedOnPurpose
+            : end.Pid == 0 ? $"The VPN service stopped together with {DataPlaneClient.Unit}. See 'journalctl -u {DataPlaneClient.Unit}'."
             : $"The VPN service exited with code {end.ExitCode}: {EngineMemory.ExplainExit(end.ExitCode, lastLine)}";
     }
 

@@ -22,6 +22,7 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
     private readonly Dictionary<string, DataPlaneProgram> _programs = [];
     private readonly List<Task> _waits = [];
     private bool _isDone;
+    private volatile bool _isStopping;
     private volatile Task _request = Task.CompletedTask;
 
     /// <summary>Whether it may lack access to the node's own files.</summary>
@@ -56,6 +57,7 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
         }
         finally
         {
+            _isStopping = cancellationToken.IsCancellationRequested;
             foreach (DataPlaneProgram program in _programs.Values)
             {
                 await program.DisposeAsync();
@@ -118,7 +120,7 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
         }
         else
         {
-            await ReplyAsync(client, await program.DescribeAsync());
+            await ReplyAsync(client, _isStopping ? new DataPlaneReply { IsStopping = true } : await program.DescribeAsync());
         }
 
         await closed.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
