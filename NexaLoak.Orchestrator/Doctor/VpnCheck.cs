@@ -2,6 +2,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Processes;
@@ -47,6 +48,11 @@ internal sealed class VpnCheck(TimeProvider time) : IDoctorCheck
             return Finding.Wrong($"{engine}{error}");
         }
 
+        if (patient.Status is { } status && FailingProgram(status) is { } program)
+        {
+            return Finding.Wrong($"{engine}{program} does not start, or keeps crashing: 'nexaloak servers logs {status.Node}' shows why.");
+        }
+
         // An overloaded engine may answer too late for the probe below.
         if (patient.Status?.Problems?.FirstOrDefault(problem => IsOverloadOf(patient.Status.Node, problem)) is { } overload)
         {
@@ -67,6 +73,19 @@ internal sealed class VpnCheck(TimeProvider time) : IDoctorCheck
                     + "check the VPN config with 'nexaloak vpn show', and the node's log for the cause."
             );
     }
+
+    private static string? FailingProgram(NodeStatus status) =>
+        (status.Degraded ?? [])
+            .Where(part => part.Server == status.Node)
+            .Select(part =>
+                part.Controller switch
+                {
+                    nameof(EdgeSupervisor) => "HAProxy",
+                    nameof(SiteSupervisor) => "The site",
+                    _ => null,
+                }
+            )
+            .FirstOrDefault(program => program is not null);
 
     private static bool IsOverloadOf(string server, VerdictStatus problem) =>
         problem.Messages?.Doing is { Code: "serves_slowly", Args: { } args } && args["server"].Text == server;

@@ -24,6 +24,23 @@ public sealed class EdgeTests
 
     [Test]
     [Long]
+    public async Task The_reason_for_a_failed_start_names_the_address()
+    {
+        Prerequisites.Program(Program);
+        using var folder = new TempDirectory();
+        using var launcher = new ChildLauncher();
+        (string file, string map) = (Path.Combine(folder.Path, "haproxy.cfg"), Path.Combine(folder.Path, "map"));
+        var settings = new EdgeSettings(IPEndPoint.Parse("192.0.2.77:8443"), Program, 10_000);
+        await File.WriteAllTextAsync(map, "");
+        await File.WriteAllTextAsync(file, EdgeConfiguration.Write(settings, Path.Combine(folder.Path, "edge.sock"), map));
+
+        ProgramOutcome outcome = await ProgramOutcome.OfAsync(launcher, [Program, "-db", "-f", file], CancellationToken.None);
+
+        Assert.That(outcome.LastLine, Does.Contain("cannot bind").And.Contain("192.0.2.77:8443"));
+    }
+
+    [Test]
+    [Long]
     public async Task Names_lead_to_their_servers_and_follow_the_fleet_without_a_restart()
     {
         Prerequisites.Program(Program);

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
@@ -45,8 +46,9 @@ internal static class EdgeOperations
         }
         catch (Exception error) when (error is SocketException or IOException)
         {
+            string self = context.Get<NodeDescription>().Name;
             throw OperatorException.Unavailable(
-                $"HAProxy does not answer: {error.Message} See 'nexaloak servers logs' for the cause.",
+                $"HAProxy does not answer: {error.Message} See 'nexaloak servers logs {self}' for the cause.",
                 error
             );
         }

@@ -8,8 +8,14 @@ internal sealed record ProgramOutcome(bool IsSuccess, IReadOnlyList<string> Line
     /// <summary>Whether it ended with SIGKILL, and so has not finished its work.</summary>
     public bool WasKilled { get; private init; }
 
-    /// <summary>The last line that is not empty.</summary>
-    public string LastLine => Lines.LastOrDefault(line => line.Trim().Length > 0)?.Trim() ?? "it printed no output.";
+    /// <summary>The last line that is not empty. HAProxy ends with a summary, so that gets the cause before it.</summary>
+    public string LastLine =>
+        Lines.Select(line => line.Trim()).Where(line => line.Length > 0).TakeLast(2).ToArray() switch
+        {
+            [var cause, var last] when last.EndsWith("! Exiting.", StringComparison.Ordinal) => $"{cause} {last}",
+            [.., var last] => last,
+            _ => "it printed no output.",
+        };
 
     /// <summary>The outcome with an exit code.</summary>
     public static ProgramOutcome Of(int code, IReadOnlyList<string> lines) =>
