@@ -23,6 +23,12 @@ public sealed class EngineLogTests
     public void The_engine_writes_an_unmasked_access_log_to_its_output(string given, string expected) =>
         Assert.That(Merge(given)["log"]!.ToJsonString(), Is.EqualTo(expected));
 
+    [TestCase("""{ "access": "/var/log/xray/access.log", "error": "error.log" }""", 2)]
+    [TestCase("""{ "access": "/var/lib/nexaloak/access.log", "error": "/dev/stderr" }""", 0)]
+    [TestCase("null", 0)]
+    public void A_file_that_the_package_cannot_write_gets_a_warning(string log, int warnings) =>
+        Assert.That(AccessLog.WarnOfSandbox(JsonNode.Parse($$"""{ "log": {{log}} }""")!.AsObject()).Count(), Is.EqualTo(warnings));
+
     [Test]
     public void Addresses_are_masked_in_both_files()
     {

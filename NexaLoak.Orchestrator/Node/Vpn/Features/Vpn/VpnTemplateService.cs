@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
@@ -97,7 +98,8 @@ internal sealed class VpnTemplateService(
         document = usesFleetKey ? document.With([new(Placeholders.Reality, RealityKey.Generate().PrivateKey)]) : document;
         VpnTemplateUpdateResponse result =
             settings.Run is VpnRun.Elsewhere ? DescribeUntested(document) : await TestAsync(document, cancellationToken);
-        result = result with { Warning = JoinWarnings([result.Warning, .. draft.Warnings]), Notes = [.. draft.Notes] };
+        IEnumerable<string> logs = site.StateDirectory == PackageLayout.DataDirectory ? AccessLog.WarnOfSandbox(document.ToJson()) : [];
+        result = result with { Warning = JoinWarnings([result.Warning, .. draft.Warnings, .. logs]), Notes = [.. draft.Notes] };
 
         // A voter that lags may not know the users yet.
         FleetData fleet = FleetRequests.IsDryRun || self.IsExit ? requests.Fleet : await updates.ReadAsync(cancellationToken);

@@ -1,4 +1,7 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -42,11 +45,22 @@ internal static class AccessLog
             ? (delegated.Text("access"), delegated.Text("error"), delegated.ContainsKey("maskAddress"))
             : default;
 
+    /// <summary>A warning for each log file of a config that the Debian package's sandbox would keep empty.</summary>
+    public static IEnumerable<string> WarnOfSandbox(JsonObject root) =>
+        from key in (string[])["access", "error"]
+        let file = (root["log"] as JsonObject)?.Text(key)
+        where IsFile(file) && !file.StartsWith($"{PackageLayout.DataDirectory}/", StringComparison.Ordinal)
+        select $"the log {FleetRules.ToText(file)} will stay empty, because servers may not write there. "
+            + $"Name a file in {PackageLayout.DataDirectory}.";
+
     // The node's own standard streams lead to the journal, where the addresses of users do not belong.
+    private static bool IsFile([NotNullWhen(true)] string? file) =>
+        file is not (null or "" or Off or "/dev/null" or "/dev/stdout" or "/dev/stderr")
+        && !file.StartsWith("/dev/fd/", StringComparison.Ordinal) && !file.StartsWith("/proc/", StringComparison.Ordinal);
+
     private static void DelegateFile(JsonObject log, string key)
     {
-        if (log.Text(key) is { } file and not ("" or Off or "/dev/null" or "/dev/stdout" or "/dev/stderr")
-            && !file.StartsWith("/dev/fd/", StringComparison.Ordinal) && !file.StartsWith("/proc/", StringComparison.Ordinal))
+        if (IsFile(log.Text(key)))
         {
             Delegate(log, key);
         }

@@ -81,6 +81,9 @@ internal sealed partial class EngineLog(ILogger<EngineLog> logger)
     [LoggerMessage(LogLevel.Warning, "Failed to read the log settings from {File}; the node writes no VPN log files: {Reason}")]
     private partial void LogNotRead(string file, string reason);
 
-    [LoggerMessage(LogLevel.Warning, "Failed to write the VPN log {File}: {Reason} Give it to the user nexaloak, or name another file.")]
+    [LoggerMessage(
+        LogLevel.Warning,
+        "Failed to write the VPN log {File}: {Reason} Name a new file in " + PackageLayout.DataDirectory + ", where the package may write."
+    )]
     private partial void LogNotWritten(string file, string reason);
 }
