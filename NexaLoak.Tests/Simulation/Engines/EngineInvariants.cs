@@ -8,12 +8,16 @@ internal sealed class EngineInvariants(Timeline timeline, Machine machine, Engin
 {
     private static readonly TimeSpan MinRun = TimeSpan.FromSeconds(4);
     private static readonly TimeSpan MaxCrashGap = TimeSpan.FromMinutes(9);
+    private static readonly TimeSpan MaxReadmission = TimeSpan.FromSeconds(10);
 
+    private readonly HashSet<string> _removedUsers = [];
     private readonly TimeSpan _nodeStartedAt = timeline.Now;
     private EngineProcess? _drainedFor;
     private EngineProcess? _previous = machine.Process;
     private TimeSpan _crashedAt;
     private int _crashes;
+    private string[] _users = [];
+    private TimeSpan _undisturbedSince;
 
     /// <summary>Call this before the running process crashes. An earlier exit is a failed start, which has another finding.</summary>
     public void OnCrash()
@@ -32,7 +36,8 @@ internal sealed class EngineInvariants(Timeline timeline, Machine machine, Engin
         EngineProcess? process = machine.Process;
         bool isDrained = fleet.RestartDrains.Contains("n1");
         _drainedFor = process != _previous && isDrained ? process : _drainedFor;
-        _previous = process;
+        _removedUsers.UnionWith(process is not null && process == _previous ? _users.Except(process.Users) : []);
+        (_previous, _users) = (process, [.. process?.Users ?? []]);
         timeline.Require(
             isDrained || _drainedFor is not { IsStarting: true, CannotListen: false },
             "The drain ends before the engine listens"
@@ -46,5 +51,12 @@ internal sealed class EngineInvariants(Timeline timeline, Machine machine, Engin
         }
 
         timeline.Require(_crashes < 3 || supervisor.Health.DegradedSince is not null, "Repeated crashes are missing from the status");
+
+        // On a full disk, an engine starts with a file that still has them.
+        _undisturbedSince = isChanging || machine.LacksCpu || process is not { Answers: true } ? timeline.Now : _undisturbedSince;
+        timeline.Require(
+            timeline.Now - _undisturbedSince < MaxReadmission || !_removedUsers.Overlaps(_users),
+            "A restart has let removed users in again"
+        );
     }
 }

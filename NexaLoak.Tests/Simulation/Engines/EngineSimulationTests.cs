@@ -37,6 +37,11 @@ internal sealed class EngineSimulationTests
 
     [Test]
     [Long]
+    public async Task A_restart_on_a_full_disk_lets_no_removed_user_back_in() =>
+        Assert.That(await RunAsync(first: 13067, count: 1), Does.EndWith("1 of 1 seeds passed\n"));
+
+    [Test]
+    [Long]
     public async Task A_seed_has_the_same_timeline_in_every_process()
     {
         string first = await ReadAsync();

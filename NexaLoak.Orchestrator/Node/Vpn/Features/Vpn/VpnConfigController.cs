@@ -29,6 +29,7 @@ internal sealed partial class VpnConfigController(
 
     private EngineAction _lastAction;
     private FleetUsers _updatedUsers = FleetUsers.None;
+    private Task _runAfterUpdate = Task.CompletedTask;
     private WantedService? _refused;
     private ulong? _revertedRollout;
     private Task<RestartDrain.Lease>? _drain;
@@ -77,7 +78,7 @@ internal sealed partial class VpnConfigController(
         switch (action)
         {
             case EngineAction.UpdateUsers:
-                _updatedUsers = fleet.Users;
+                (_updatedUsers, _runAfterUpdate) = (fleet.Users, service.NextRun);
                 await users.FollowAsync(() => state.View.Fleet.Users, stopping);
                 config.OnUsersUpdated(state.View.Fleet);
                 break;
@@ -193,7 +194,10 @@ internal sealed partial class VpnConfigController(
         WantedService known = now.Wanted with { Users = _updatedUsers };
         using var round = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Task again = Task.Delay(known.AwaitsFiles ? Settling : Again, Time, round.Token);
-        Task woken = Task.WhenAny(again, requested.WaitAsync(round.Token), _drain?.WaitAsync(round.Token) ?? again);
+
+        // On a full disk, an engine that restarts reads a file without the latest changes of the users.
+        Task restarted = users.Applied is null ? _runAfterUpdate.WaitAsync(round.Token) : again;
+        Task woken = Task.WhenAny(again, restarted, requested.WaitAsync(round.Token), _drain?.WaitAsync(round.Token) ?? again);
         FleetView view = state.View;
 
         // A cancellation can resume this loop before it has reached the delay, so without the token's check the loop would spin.

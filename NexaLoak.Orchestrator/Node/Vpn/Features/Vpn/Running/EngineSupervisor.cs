@@ -18,12 +18,16 @@ internal sealed partial class EngineSupervisor(
 
     private readonly ILogger _logger = logger;
     private readonly TaskCompletionSource _requested = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _nextRun = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _runs;
     private long _startingUntilTicks;
     private bool _isHeld;
 
     /// <summary>How many times the service was started.</summary>
     public int Runs => Volatile.Read(ref _runs);
+
+    /// <summary>Completes when it is next started.</summary>
+    public Task NextRun => Volatile.Read(ref _nextRun).Task;
 
     /// <summary>Whether a start is under way, or so recent that the service may not answer yet.</summary>
     public bool IsStarting =>
@@ -120,6 +124,7 @@ internal sealed partial class EngineSupervisor(
         await (site?.PrepareAsync(cancellationToken) ?? Task.CompletedTask);
         await host.StartAsync(cancellationToken);
         Interlocked.Increment(ref _runs);
+        Interlocked.Exchange(ref _nextRun, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
     }
 
     async Task ISupervisedProgram.KillAsync(CancellationToken cancellationToken)
