@@ -42,6 +42,11 @@ internal sealed class EngineSimulationTests
 
     [Test]
     [Long]
+    public async Task A_HAProxy_that_is_still_starting_is_adopted() =>
+        Assert.That(await RunAsync(first: 13062, count: 1), Does.EndWith("1 of 1 seeds passed\n"));
+
+    [Test]
+    [Long]
     public async Task A_seed_has_the_same_timeline_in_every_process()
     {
         string first = await ReadAsync();

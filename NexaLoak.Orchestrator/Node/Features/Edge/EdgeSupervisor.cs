@@ -131,6 +131,8 @@ internal sealed partial class EdgeSupervisor(
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
+            // The previous node may have only just started it.
+            await new ProgramProbe(((ISupervisedProgram)this).Probe!, Time).AnswersAsync(either.Token);
             return EdgeTableReader.Parse(
                 await AskAsync("show servers state", either.Token),
                 settings.IsEntry ? "" : await AskAsync($"show map {_map}", either.Token));
