@@ -26,6 +26,7 @@ internal sealed class EngineSimulationTests
     [TestCase(6009, Description = "A lack of CPU during the trial of a version")]
     [TestCase(7726, Description = "A rollout that begins while the engine is starting")]
     [TestCase(9133, Description = "An unrelated crash during the trial of a stable config")]
+    [TestCase(14142, Description = "Another installation just as the trial of a version begins")]
     [Long]
     public async Task A_failed_trial_is_reverted_whatever_overlaps_it(int seed) =>
         Assert.That(await RunAsync(seed, count: 1), Does.EndWith("1 of 1 seeds passed\n"));

@@ -51,6 +51,18 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, IProgramRu
             .Where(name => Stored(name) is not null).Union(_unpacked.Names).Order(StringComparer.Ordinal)
         : [];
 
+    private bool KeepsCopies => site.EngineFolder.Length > 0 && settings.Run is VpnRun.Child;
+
+    /// <summary>Copies an engine, so that it can start even if the operator replaces the installed program.</summary>
+    public void Store(Engine engine)
+    {
+        if (KeepsCopies && !File.Exists(FileOf(engine.Name)) && _unpacked.Find(engine.Name) is null)
+        {
+            PrivateFile.CreateFolder(site.EngineFolder);
+            AtomicFile.Copy(engine.Program, FileOf(engine.Name));
+        }
+    }
+
     /// <summary>The version that the service was last started with, also before this node started; empty for none.</summary>
     public string Last()
     {
@@ -101,7 +113,7 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, IProgramRu
     {
         string configuration = File.Exists(file) ? UserLists.ReadFile(file) : "";
         Engine engine = await ChooseAsync(settings.EngineOf(configuration), cancellationToken);
-        if (site.EngineFolder.Length > 0 && settings.Run is VpnRun.Child)
+        if (KeepsCopies)
         {
             engine = IsChanging ? engine : WithoutTrial(engine);
             Keep(engine);
@@ -162,11 +174,7 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, IProgramRu
     private void Keep(Engine engine)
     {
         string file = FileOf(engine.Name);
-        if (!File.Exists(file) && _unpacked.Find(engine.Name) is null)
-        {
-            PrivateFile.CreateFolder(site.EngineFolder);
-            AtomicFile.Copy(engine.Program, file);
-        }
+        Store(engine);
 
         // The one before stays: a trial may lead back to it.
         string last = Path.Combine(site.EngineFolder, LastFile);

@@ -73,6 +73,7 @@ internal sealed partial class VersionTrial(
             return refusal.Message;
         }
 
+        shelf.Store(change.To);
         shelf.IsChanging = true;
         string? exit = await service.TryOutAsync(configurator.StartupTime + Probation, cancellationToken, () =>
             port.IsListeningAsync(cancellationToken)
