@@ -37,9 +37,10 @@ internal static class PanelHeaders
             }
         }
 
+        KeepPaths(setup.Subscription!, options, setup);
         if (reference.AppsWith(form => form is not (SubscriptionForm.Links or SubscriptionForm.Outline)).ToArray() is [_, ..] apps)
         {
-            setup.Notes.Add($"{Words.List(apps)} still get profiles, but with the fleet's groups and rules instead of the panel's.");
+            setup.Notes.Add($"{Words.List(apps)} still get profiles with the same entries, but with the fleet's groups and rules.");
         }
 
         var branding = new UpdateBrandingRequest();
@@ -85,6 +86,25 @@ internal static class PanelHeaders
         }
 
         return branding;
+    }
+
+    // The fleet reads only the directory before the token.
+    private static void KeepPaths(PanelSubscription listener, JsonObject options, PanelSetup setup)
+    {
+        HashSet<string> used = new(StringComparer.OrdinalIgnoreCase) { DirectoryOf(listener.Path) };
+        foreach ((string path, SubscriptionForm form) in listener.FixedPaths)
+        {
+            if (DirectoryOf(path) is [_, ..] directory && used.Add(directory))
+            {
+                options.Part(PanelUrls.PathsKey)[directory] = PanelUrls.NameOf(form);
+            }
+            else
+            {
+                setup.Losses.Add($"Subscriptions at {Text(path)} lose their format, because that path ends like another one.");
+            }
+        }
+
+        static string DirectoryOf(string path) => path.Trim('/').Split('/')[^1];
     }
 
     private static string Text(string value) => FleetRules.ToText(value, FleetLimits.NameLength);

@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 
@@ -18,6 +19,9 @@ internal sealed record PanelSubscription(string Listen, int Port, string Certifi
 
     /// <summary>What precedes the token in customers' URLs, if the operator has set that; otherwise empty.</summary>
     public string Url { get; init; } = "";
+
+    /// <summary>The paths at which it serves one format to every app.</summary>
+    public (string Path, SubscriptionForm Form)[] FixedPaths { get; init; } = [];
 
     /// <summary>Where its own server reaches it: the socket's path, or an address and a port.</summary>
     public string Place =>

@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Up.Preflight;
@@ -59,6 +60,11 @@ internal static class XuiSetup
             )
             {
                 Url = Setting("subURI"),
+                FixedPaths =
+                [
+                    (Setting("subJsonPath", "json"), SubscriptionForm.Xray),
+                    (Setting("subClashPath", "clash"), SubscriptionForm.Clash),
+                ],
             };
         }
 

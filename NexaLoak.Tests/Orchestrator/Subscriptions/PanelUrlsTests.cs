@@ -1,7 +1,10 @@
 using System.Text;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NUnit.Framework;
 
@@ -41,6 +44,30 @@ internal sealed class PanelUrlsTests
     }
 
     [Test]
+    public void A_profile_at_the_old_URL_offers_each_entry_by_its_title()
+    {
+        JsonArray configs = JsonNode.Parse(Ask("{}", new(OldToken) { Form = "xray" }).Body)!.AsArray();
+
+        Assert.That(
+            configs.Select(config => $"{config!["remarks"]}"),
+            Does.Contain("auto").And.Contain("for carl").And.One.EndsWith("1 XHTTP")
+        );
+    }
+
+    [TestCase("/c1/s3", "clash")]
+    [TestCase("/any/myjson/s3", "sing-box")]
+    [TestCase("/sub/s3", "")]
+    [TestCase("/c1/s3/links", "links")]
+    public void A_panels_own_directory_names_the_format(string target, string form)
+    {
+        string config = Config("""{ "failover": true, "paths": { "c1": "clash", "myjson": "sing-box" } }""");
+        PanelUrls urls = PanelUrls.For(OldToken, user: null, FleetData.Empty with { Vpn = FleetData.Empty.Vpn with { Text = config } })!;
+        SubscriptionRequest request = SubscriptionRequest.Read(Encoding.ASCII.GetBytes($"GET {target} HTTP/1.1\r\n\r\n"))!;
+
+        Assert.That(urls.ApplyPath(request.Queries.First(query => query.Token == OldToken), request.Directory).Form, Is.EqualTo(form));
+    }
+
+    [Test]
     public void A_title_has_the_users_name() =>
         Assert.That(Encoding.UTF8.GetString(Convert.FromBase64String(Ask("{}", new(OldToken)).Body)), Does.Contain("#for%20carl"));
 
@@ -48,6 +75,7 @@ internal sealed class PanelUrlsTests
     [TestCase("""{ "formats": { "Happ": "page" } }""", "one of links")]
     [TestCase("""{ "headers": { "routing": "a\r\nset-cookie: b" } }""", "one line")]
     [TestCase("""{ "headers": { "Content-Length": "0" } }""", "HTTP does not use")]
+    [TestCase("""{ "paths": { "c1": "yaml" } }""", "one of links")]
     [TestCase("""{ "headers": [] }""", "an object")]
     [TestCase("""{ "failover": "yes" }""", "true or false")]
     public void A_wrong_option_is_refused(string options, string remedy) =>

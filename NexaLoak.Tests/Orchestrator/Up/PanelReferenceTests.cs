@@ -154,6 +154,18 @@ internal sealed class PanelReferenceTests
         Assert.That(review.Losses, Is.Empty);
     }
 
+    [TestCase("/j5/", """{"j5":"xray","clash":"clash"}""", 0)]
+    [TestCase("/json/sub/", """{"clash":"clash"}""", 1)]
+    public async Task The_paths_of_3x_ui_keep_their_formats_or_are_a_loss(string path, string kept, int losses)
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui, $"INSERT INTO settings (key, value) VALUES ('subJsonPath', '{path}');");
+
+        (_, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(JsonNode.Parse(conversion.Config)!["nexaloak"]!["panelUrls"]!["paths"]!.ToJsonString(), Is.EqualTo(kept));
+        Assert.That(review.Losses, Has.Count.EqualTo(losses));
+    }
+
     [Test]
     public void Damaged_links_are_read_or_left_out()
     {

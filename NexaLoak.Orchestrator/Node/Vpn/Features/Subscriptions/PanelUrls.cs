@@ -13,7 +13,14 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// </summary>
 /// <param name="Formats">The name of the format, by the name of the app.</param>
 /// <param name="Headers">The panel's further headers, by their names in lower case.</param>
-internal sealed record PanelUrls(Dictionary<string, string> Formats, Dictionary<string, string> Headers)
+/// <param name="Paths">The name of the format, by the directory before the token.</param>
+/// <param name="KeepsEntries">Whether apps get each of the panel's entries by its title.</param>
+internal sealed record PanelUrls(
+    Dictionary<string, string> Formats,
+    Dictionary<string, string> Headers,
+    Dictionary<string, string> Paths,
+    bool KeepsEntries
+)
 {
     /// <summary>The key in the config's options.</summary>
     public const string Key = "panelUrls";
@@ -21,6 +28,7 @@ internal sealed record PanelUrls(Dictionary<string, string> Formats, Dictionary<
     public const string FailoverKey = "failover";
     public const string FormatsKey = "formats";
     public const string HeadersKey = "headers";
+    public const string PathsKey = "paths";
     public const int MaxHeaders = 16;
     public const int MaxHeaderLength = 16_000;
 
@@ -57,6 +65,10 @@ internal sealed record PanelUrls(Dictionary<string, string> Formats, Dictionary<
         && !value.AsSpan().ContainsAnyExceptInRange(' ', '~')
         && !value.Contains("${", StringComparison.Ordinal);
 
+    /// <summary>The query with the format that the panel served under a directory.</summary>
+    public SubscriptionQuery ApplyPath(SubscriptionQuery query, string directory) =>
+        Paths.TryGetValue(directory, out string? format) ? query with { Form = format } : query;
+
     /// <summary>The query with the format that the panel gave to its app. A format in the URL and a browser's request count more.</summary>
     public SubscriptionQuery Apply(SubscriptionQuery query) =>
         query.Form.Length == 0
@@ -74,7 +86,8 @@ internal sealed record PanelUrls(Dictionary<string, string> Formats, Dictionary<
         JsonNode? options = config.Contains(Key, StringComparison.OrdinalIgnoreCase)
             ? FleetOptions.Find(OperatorDocument.Parse(config, "the VPN config").ToJson(), Key)
             : null;
-        return new(Read($"{options?[FailoverKey]}" == "true" ? null : options?[FormatsKey]), Read(options?[HeadersKey]));
+        bool isKept = options is not null && $"{options[FailoverKey]}" != "true";
+        return new(Read(isKept ? options![FormatsKey] : null), Read(options?[HeadersKey]), Read(options?[PathsKey]), isKept);
 
         static Dictionary<string, string> Read(JsonNode? fields) =>
             (fields as JsonObject ?? [])

@@ -70,7 +70,10 @@ internal sealed class SubscriptionDesk(
         ];
         IReadOnlyList<ClientServer> all =
         [
-            .. CdnWays.Add(direct, order, fleet.Names.Proxied).Select(entry => entry with { Title = Locations.TitleOf(entry, user.Name) }),
+            .. CdnWays.Add(direct, order, fleet.Names.Proxied).Select(entry => entry with { Title = Locations.TitleOf(entry, user.Name) })
+
+                // A profile has a group for each location, and a group has only as many entries as failover needs.
+                .Select(entry => panel is { KeepsEntries: true } && !entry.IsByName ? entry with { Location = entry.Title } : entry),
         ];
         bool hasAccess = user.IsServed(now) && all.Count > 0;
         string WhyNot() => !user.IsServed(now) ? StateOf(user, fleet.Traffic, now)
@@ -110,7 +113,7 @@ internal sealed class SubscriptionDesk(
                 "application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct, config.Failover, format.Core).ToJsonString()),
 
             // A panel lists every link, and an app may have a second core for some, as v2rayNG has for Hysteria2.
-            _ => ("text/plain; charset=utf-8", LinkList.Of(servers, panel is { Formats.Count: > 0 } ? ClientCore.Xray : format.Core)),
+            _ => ("text/plain; charset=utf-8", LinkList.Of(servers, panel is { KeepsEntries: true } ? ClientCore.Xray : format.Core)),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
         var headers = new Dictionary<string, string>

@@ -179,6 +179,8 @@ internal sealed partial class SubscriptionGate(
             (string network, string country) = source is null || IsOwn(source) ? ("", "") : networks.Find(source);
             bool mayNeedIpv6 = source is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } || IsOwn(source);
             query = query with { Network = network, Country = country, MayNeedIpv6 = mayNeedIpv6 };
+            PanelUrls? panel = PanelUrls.For(query.Token, users.Find(query.Token, now), state.View.Fleet);
+            query = panel?.ApplyPath(query, request.Directory) ?? query;
             return await subscriptions.FindAsync(query, cancellationToken);
         }
         catch (OperatorException error)

@@ -41,6 +41,12 @@ internal static class SubscriptionPath
         return readings;
     }
 
+    /// <summary>The segment before the last one; empty for none.</summary>
+    public static string DirectoryOf(string target) =>
+        target.Split('?', 2)[0].Split('/', StringSplitOptions.RemoveEmptyEntries) is [.., var directory, _]
+            ? Uri.UnescapeDataString(directory)
+            : "";
+
     private static void Add(List<SubscriptionQuery> readings, string segment, string form)
     {
         string token = Uri.UnescapeDataString(segment);

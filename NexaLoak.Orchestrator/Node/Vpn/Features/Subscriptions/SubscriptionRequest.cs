@@ -16,6 +16,9 @@ internal sealed record SubscriptionRequest(bool IsHead, IReadOnlyList<Subscripti
     /// <summary>Whether the connection can take another request after this one.</summary>
     public bool KeepsAlive { get; init; }
 
+    /// <summary>The <see cref="SubscriptionPath.DirectoryOf"/> its path.</summary>
+    public string Directory { get; init; } = "";
+
     /// <summary>The visitor's address. Only the node's site is trusted to send it.</summary>
     public string ForwardedFor { get; init; } = "";
 
@@ -52,6 +55,7 @@ internal sealed record SubscriptionRequest(bool IsHead, IReadOnlyList<Subscripti
         return new SubscriptionRequest(method == "HEAD", [.. readings.Select(one => common with { Token = one.Token, Form = one.Form })])
         {
             KeepsAlive = version == "HTTP/1.1" && !hasMore && !Header(lines, "connection:").Contains("close", StringComparison.OrdinalIgnoreCase),
+            Directory = SubscriptionPath.DirectoryOf(target),
             ForwardedFor = Header(lines, "x-forwarded-for:"),
         };
     }

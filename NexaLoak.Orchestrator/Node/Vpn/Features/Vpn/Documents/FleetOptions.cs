@@ -82,10 +82,15 @@ internal static class FleetOptions
 
         void OldUrls(JsonNode? urls)
         {
-            Fields(urls, [PanelUrls.FailoverKey, PanelUrls.FormatsKey, PanelUrls.HeadersKey]);
+            Fields(urls, [PanelUrls.FailoverKey, PanelUrls.FormatsKey, PanelUrls.HeadersKey, PanelUrls.PathsKey]);
             Flag(urls?[PanelUrls.FailoverKey]);
             Fields(urls?[PanelUrls.FormatsKey], [.. ClientApps.All.Select(app => app.Name)]);
-            foreach ((_, JsonNode? format) in urls?[PanelUrls.FormatsKey] as JsonObject ?? [])
+            Value(urls?[PanelUrls.PathsKey], node => node is JsonObject, "an object");
+            foreach (
+                (_, JsonNode? format) in new[] { PanelUrls.FormatsKey, PanelUrls.PathsKey }.SelectMany(key =>
+                    urls?[key] as JsonObject ?? []
+                )
+            )
             {
                 Text(format, PanelUrls.FormatNames.Contains, $"one of {string.Join(", ", PanelUrls.FormatNames)}");
             }
