@@ -148,6 +148,14 @@ internal sealed class PanelReview
             $"Lists of links also get entries titled 'Any server'. They use the name {domain}, and so survive a change of addresses."
         );
 
+        if (PanelSubscription.HostOf(prefix ?? "") is [_, ..] host && !host.Equals(domain, StringComparison.OrdinalIgnoreCase))
+        {
+            string remedy = PanelLink.IsName(host)
+                ? $"After you add a server, run 'nexaloak dns add {host}' to make it one of the fleet's names."
+                : "The fleet's own URLs, which 'nexaloak users show' prints, work at every server.";
+            Notes.Add($"Old subscription URLs have {host}, which leads only to this server, so they fail if it is lost. {remedy}");
+        }
+
         // The usual recipes serve the panel under the same name as the links.
         string token = reference.Samples[0].Url.Split('/')[^1];
         Probes.Add(new PanelProbe("the subscription URL", $"{prefix ?? $"https://{domain}/{listener.Path.Trim('/')}/"}{token}"));

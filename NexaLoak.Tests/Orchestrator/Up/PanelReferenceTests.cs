@@ -166,6 +166,15 @@ internal sealed class PanelReferenceTests
         Assert.That(review.Losses, Has.Count.EqualTo(losses));
     }
 
+    [TestCase("sub.example.org", "nexaloak dns add sub.example.org")]
+    [TestCase("203.0.113.1", "The fleet's own URLs")]
+    public async Task A_subscription_host_that_the_fleet_does_not_steer_is_named(string host, string remedy)
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui, $"INSERT INTO settings (key, value) VALUES ('subURI', 'https://{host}/sub/');");
+
+        Assert.That((await panel.ReadAsync()).Review.Notes, Has.One.Contains("fail if it is lost").And.One.Contains(remedy));
+    }
+
     [Test]
     public void Damaged_links_are_read_or_left_out()
     {
