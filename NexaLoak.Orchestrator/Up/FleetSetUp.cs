@@ -132,8 +132,10 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
                 $"{panel.Kind} is stopped, with its web pages and bots, and its files are unchanged. To go back, remove any "
                     + "other servers, to which DNS would send its customers, and run on its server:"
             );
-            progress.Line($"  nexaloak vpn stop {FleetDirectory.Founder} && sleep 2 && {panel.HowToStart}");
-            progress.Line($"The panel then has the ports, and only 'nexaloak up' with {PanelPlan.Option} --force returns to the fleet.");
+            progress.Line($"  nexaloak vpn stop {FleetDirectory.Founder} >/dev/null && sleep 2 && {panel.HowToStart}");
+            progress.Line(
+                $"Leave the fleet's VPN service stopped after that. To return, run 'nexaloak up' with {PanelPlan.Option} --force."
+            );
             progress.Line($"A restore also needs any geo files (*.dat) in {plan.Directory.Location}.");
         }
 

@@ -69,17 +69,18 @@ public sealed class PanelFaultTests
     }
 
     [Test]
-    public async Task After_half_a_return_the_fleet_is_not_taken_for_the_panel()
+    public async Task After_half_a_return_the_panel_stays_the_reference_also_for_users()
     {
         await using World world = await World.StartAsync();
         using PanelServer panel = await PanelServer.InstallAsync(world, "3x-ui");
-        await panel.Workstation.RunAsync(PanelServer.Command);
+        await panel.Workstation.RunAsync($"{PanelServer.Command}; nexaloak users remove anna");
         await panel.Server.RunAsync("rm /etc/nexaloak/panel-replaced; systemctl enable --now x-ui");
 
         ProgramResult run = await panel.Workstation.TryAsync($"{PanelServer.Command} --force");
 
         Assert.That(run.ErrorText, Does.Contain("The fleet still has the ports"));
         await panel.Server.RunAsync("nexaloak vpn stop n1; sleep 2; systemctl restart x-ui");
+        await panel.Workstation.WaitForStatusAsync("If you have gone back to your panel");
         await panel.Workstation.RunAsync($"{PanelServer.Command} --force");
         await panel.WaitForOwnerAsync(isFleet: true);
         await panel.AssertServedByAsync(panel.Server);

@@ -10,6 +10,10 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
 
     private const int MaxLines = 100;
 
+    private const string Replaced =
+        "The panel's config and users replace the fleet's, and users whom you removed only in the fleet return. Users whom you added "
+        + "only in the fleet stay, with the inbounds that a new user gets.";
+
     private static readonly TimeSpan StartTimeout = TimeSpan.FromMinutes(1);
 
     /// <summary>What the checks have read; <c>null</c> if an earlier run has taken the ports, or the panel cannot be read.</summary>
@@ -85,7 +89,7 @@ internal sealed record PanelPlan(PanelService Service, ServerFacts Server, Panel
                 cancellationToken
             );
             var review = new PanelReview(snapshot, conversion, request.Domain, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
-            review.Losses.AddRange(isRepeated ? ["The panel's config replaces the fleet's, with any changes that you made to that."] : []);
+            review.Losses.AddRange(isRepeated ? [Replaced] : []);
             return plan with { Content = (snapshot, conversion, review) };
         }
     }

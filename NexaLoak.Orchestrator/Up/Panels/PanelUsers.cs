@@ -10,9 +10,11 @@ internal static class PanelUsers
 {
     private const int NamesPerRequest = 500;
 
+    /// <summary>While the panel serves, it overwrites what the fleet has of its users. Later, changes in the fleet stay.</summary>
     /// <returns>The result of the import.</returns>
     public static async Task<UserImportResponse> CopyAsync(
         PanelSnapshot snapshot,
+        bool panelServes,
         OperatorClient node,
         ServerConnection server,
         FleetDirectory directory,
@@ -29,7 +31,7 @@ internal static class PanelUsers
         }
 
         directory.MarkPanelUsers(names);
-        var options = new UserImportRequest(Update: true);
+        var options = new UserImportRequest(Update: true, Overwrite: panelServes);
         UserImportResponse result = await node.UploadAsync(TransferOperations.Import, options, snapshot.Archive, cancellationToken);
         foreach (IGrouping<string, string> same in snapshot.Groups.Keys.Intersect(await ListAsync()).GroupBy(name => snapshot.Groups[name]))
         {

@@ -32,7 +32,7 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
             // After an interruption, the fleet may have the ports without having passed the test.
             await panel.Service.GiveBackAsync(Server, cancellationToken);
             await node.CallAsync(VpnServiceOperations.Stop, new NameRequest(Server), cancellationToken);
-            UserImportResponse first = await CopyUsersAsync(snapshot, cancellationToken);
+            UserImportResponse first = await CopyUsersAsync(snapshot, panelServes: true, cancellationToken);
             progress.Detail($"the fleet has {first.Total - first.Skipped.Count} of the {Plural.Of(first.Total, "user")} of {Kind}");
             await SetConfigAsync(conversion, cancellationToken);
             await FollowCertificatesAsync(conversion, cancellationToken);
@@ -44,12 +44,16 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
             await HandOverAsync(snapshot.Setup, conversion.Reference, review.Probes, cancellationToken);
         }
 
-        UserImportResponse last = await CopyUsersAsync(await panel.TakeSnapshotAsync(cancellationToken), cancellationToken);
+        UserImportResponse last = await CopyUsersAsync(
+            await panel.TakeSnapshotAsync(cancellationToken),
+            panelServes: false,
+            cancellationToken
+        );
         progress.Detail($"the last changes in {Kind} are imported: {last.Imported} new and {last.Updated} changed users");
     }
 
-    private Task<UserImportResponse> CopyUsersAsync(PanelSnapshot snapshot, CancellationToken cancellationToken) =>
-        PanelUsers.CopyAsync(snapshot, node, panel.Service.Server, directory, progress, cancellationToken);
+    private Task<UserImportResponse> CopyUsersAsync(PanelSnapshot snapshot, bool panelServes, CancellationToken cancellationToken) =>
+        PanelUsers.CopyAsync(snapshot, panelServes, node, panel.Service.Server, directory, progress, cancellationToken);
 
     private async Task SetConfigAsync(PanelConversion conversion, CancellationToken cancellationToken)
     {

@@ -116,7 +116,8 @@ internal static class ServerFindings
         IEnumerable<Message> errors = servers.Select(ErrorOf).OfType<Message>();
         List<ServerSummary> failed =
             [.. configured.Where(server => fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true })];
-        IEnumerable<Message> remedies = errors.Concat(configured.Except(failed).Select(server => VpnFindings.StartService(server.Name)));
+        IEnumerable<Message> remedies = errors.Concat(configured.Except(failed)
+            .Select(server => VpnFindings.StartService(fleet, server.Name)));
         return Message.Join(" ", failed.Count == 0
             ? remedies
             : remedies.Append(Message.Of("restart_vpn",

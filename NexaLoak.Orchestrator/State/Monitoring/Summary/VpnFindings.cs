@@ -109,8 +109,17 @@ internal static class VpnFindings
     ];
 
     /// <summary>The remedy for a VPN service that an operator has stopped.</summary>
-    public static Message StartService(string server) =>
-        Message.Of("start_vpn", $"An operator has stopped the VPN service of {server:server}: run {Advised.StartVpn(server):start}.");
+    public static Message StartService(FleetData fleet, string server)
+    {
+        Message start = Message.Of(
+            "start_vpn", $"An operator has stopped the VPN service of {server:server}: run {Advised.StartVpn(server):start}.");
+
+        // The engine would take the ports of a panel that the fleet has replaced.
+        Message unless = Message.Of(
+            "leave_stopped_for_panel",
+            $"If you have gone back to your panel, leave it stopped instead, and repeat the takeover to return to the fleet.");
+        return fleet.Vpn.Text.Contains("\"panelUrls\"", StringComparison.Ordinal) ? Message.Join(" ", [start, unless]) : start;
+    }
 
     private static Verdict Exited(FleetData fleet, NodeView view) => new Wait(
         Message.Of("vpn_exited", $"The VPN service of {view.Name:server} has exited"),
@@ -118,7 +127,7 @@ internal static class VpnFindings
         $"{view.Name}: {Words.Sentence(view.Vpn.ProcessError)}",
         RestartMs,
         fleet.Services.GetValueOrDefault(view.Name) is { IsStopped: true }
-            ? StartService(view.Name)
+            ? StartService(fleet, view.Name)
             : Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(view.Vpn.ProcessError):error}"))
     {
         OverdueProblem = Message.Of("vpn_stays_down", $"The VPN service of {view.Name:server} has exited, and has not restarted"),
