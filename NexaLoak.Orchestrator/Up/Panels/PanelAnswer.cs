@@ -16,6 +16,9 @@ internal sealed partial record PanelAnswer(SubscriptionForm Form, string[] Links
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
 
+    /// <summary>What an Xray profile adds to its connections.</summary>
+    public ProfileTuning Tuning { get; private init; }
+
     /// <summary>A client for <see cref="FetchAsync"/>.</summary>
     public static HttpClient CreateClient(HttpMessageHandler handler) =>
         new(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxBytes };
@@ -53,7 +56,10 @@ internal sealed partial record PanelAnswer(SubscriptionForm Form, string[] Links
             : ClashProxies().IsMatch(body) ? SubscriptionForm.Clash
             : lines.Length == 0 || lines.Any(line => Scheme().IsMatch(line)) ? SubscriptionForm.Links
             : throw new InvalidDataException("Its answer is neither a list of links nor a profile.");
-        return new(form, form is SubscriptionForm.Links ? Array.FindAll(lines, line => Scheme().IsMatch(line)) : [], headers);
+        return new(form, form is SubscriptionForm.Links ? Array.FindAll(lines, line => Scheme().IsMatch(line)) : [], headers)
+        {
+            Tuning = form is SubscriptionForm.Xray ? ProfileTuning.In(JsonElement.Parse(body)) : default,
+        };
     }
 
     private static SubscriptionForm FormOfJson(string body)

@@ -52,7 +52,24 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
                 );
             }
 
-            return new([.. samples], await FetchFormsAsync(http, samples[0].Url, cancellationToken));
+            Dictionary<string, PanelAnswer> byAgent = [];
+            foreach (string agent in AppAgents.All)
+            {
+                if (await TryFetchAsync(http, samples[0].Url, agent, cancellationToken) is { } answer)
+                {
+                    byAgent[agent] = answer;
+                }
+            }
+
+            List<PanelAnswer?> profiles = [.. byAgent.Values];
+            foreach ((string path, _) in listener.FixedPaths)
+            {
+                string url = (listener with { Path = path }).Prefix(domain) + snapshot.TokenOf(chosen[0], nowUnixMs);
+                profiles.Add(await TryFetchAsync(http, url, SubscriptionQuery.OwnAgent, cancellationToken));
+            }
+
+            ProfileTuning.Report([.. profiles.Select(answer => answer?.Tuning ?? default)], [.. samples], snapshot.Setup);
+            return new([.. samples], byAgent.ToDictionary(app => app.Key, app => app.Value.Form));
         }
         catch (HttpRequestException error) when (error.InnerException is SocketException)
         {
@@ -73,33 +90,22 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
         }
     }
 
-    /// <summary>The format that a URL gives to each app. An app that gets an error is left out.</summary>
-    /// <exception cref="HttpRequestException">There is no answer in time.</exception>
-    public static async Task<Dictionary<string, SubscriptionForm>> FetchFormsAsync(
-        HttpClient http,
-        string url,
-        CancellationToken cancellationToken
-    )
-    {
-        Dictionary<string, SubscriptionForm> forms = [];
-        foreach (string agent in AppAgents.All)
-        {
-            try
-            {
-                forms[agent] = (await PanelAnswer.FetchAsync(http, url, agent, cancellationToken)).Form;
-            }
-            catch (InvalidDataException)
-            {
-                // Its users get nothing today, so there is no format to keep. The plan lists only apps that have one.
-            }
-        }
-
-        return forms;
-    }
-
     /// <summary>The names of the apps that get a format.</summary>
     public IEnumerable<string> AppsWith(Func<SubscriptionForm, bool> matches) =>
         Forms.Where(app => matches(app.Value)).Select(app => ClientApps.Find(app.Key)!.Name);
+
+    private static async Task<PanelAnswer?> TryFetchAsync(HttpClient http, string url, string agent, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await PanelAnswer.FetchAsync(http, url, agent, cancellationToken);
+        }
+        catch (InvalidDataException)
+        {
+            // Customers get nothing there today, so there is nothing to keep.
+            return null;
+        }
+    }
 
     // One customer of each inbound comes first, so that the limit leaves out no inbound.
     private static PanelUser[] Choose(PanelSnapshot snapshot, long nowUnixMs)

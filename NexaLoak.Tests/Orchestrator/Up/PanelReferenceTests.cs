@@ -175,6 +175,30 @@ internal sealed class PanelReferenceTests
         Assert.That((await panel.ReadAsync()).Review.Notes, Has.One.Contains("fail if it is lost").And.One.Contains(remedy));
     }
 
+    [TestCase("""{ "streamSettings": { "finalmask": { "tcp": [{ "type": "fragment" }] } } }""", "", "split the TLS handshake", "")]
+    [TestCase("""{ "settings": { "fragment": { "length": "10-20" } } }""", "&fragment=10-20%2C10-20%2Ctlshello", "", "")]
+    [TestCase("""{ "settings": { "noises": [{ "type": "rand" }] } }""", "", "noise packets", "")]
+    [TestCase("""{ "settings": { "fragment": { "length": "10-20" } } }""", "", "split the TLS handshake", "")]
+    [TestCase("""{ "protocol": "freedom", "settings": { "noises": [] } }""", "", "", "")]
+    [TestCase("""{ "mux": { "enabled": true } }""", "", "", "use mux")]
+    [TestCase("""{ "mux": { "enabled": false } }""", "", "", "")]
+    [TestCase("""{ "mux": null }, 7""", "", "", "")]
+    public async Task What_only_a_profile_has_is_named(string outbound, string inLink, string loss, string note)
+    {
+        using var panel = new SamplePanel(PanelSearch.Marzban);
+        panel.Subscriptions.Links = [Reality, WebSocket + inLink];
+        panel.Subscriptions.Body = agent =>
+            agent.StartsWith("Happ", StringComparison.Ordinal) ? $$"""[{ "outbounds": [{{outbound}}] }]""" : null;
+
+        (_, _, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(review.Losses, loss is "" ? Is.Empty : Has.One.Contains(loss));
+        Assert.That(
+            review.Notes.Where(line => line.Contains("JSON", StringComparison.Ordinal)),
+            note is "" ? Is.Empty : Has.One.Contains(note)
+        );
+    }
+
     [Test]
     public void Damaged_links_are_read_or_left_out()
     {
