@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -59,6 +60,18 @@ internal static class InboundGroups
 
         IEnumerable<PanelUser> MembersOf(JsonObject inbound) => members[$"{inbound["tag"]}"];
     }
+
+    /// <summary>A sentence for each inbound that needs another group than when the fleet's config was made.</summary>
+    public static IEnumerable<string> Changes(PanelSnapshot first, PanelSnapshot last) =>
+        from inbound in last.Setup.UserInbounds
+        let seat = PlaceholderOf(inbound)
+        where first.Setup.UserInbounds.Any(old => old.Text("tag") == inbound.Text("tag") && PlaceholderOf(old) != seat)
+        where seat != "${user}"
+        select $"The panel has meanwhile given the inbound {inbound["tag"]} to other users. To admit the same ones, write \"{seat}\" in "
+            + "its client, with 'nexaloak vpn show --template' and 'nexaloak vpn set'.";
+
+    private static string PlaceholderOf(JsonObject inbound) =>
+        $"{inbound.Part("settings").Items("clients")[^1]?[UserSeat.KeyOf(CheckAccess.ProtocolOf(inbound))]}";
 
     private static string[] KeysOf(PanelUser user) =>
         user.Record.PanelToken is [not FleetUser.Signed, ..] token ? [user.Record.Id, token] : [user.Record.Id];

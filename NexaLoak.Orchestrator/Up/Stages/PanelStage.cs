@@ -44,12 +44,13 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
             await HandOverAsync(snapshot.Setup, conversion.Reference, review.Probes, cancellationToken);
         }
 
-        UserImportResponse last = await CopyUsersAsync(
-            await panel.TakeSnapshotAsync(cancellationToken),
-            panelServes: false,
-            cancellationToken
-        );
+        PanelSnapshot latest = await panel.TakeSnapshotAsync(cancellationToken);
+        UserImportResponse last = await CopyUsersAsync(latest, panelServes: false, cancellationToken);
         progress.Detail($"the last changes in {Kind} are imported: {last.Imported} new and {last.Updated} changed users");
+        foreach (string note in panel.Content is { Snapshot: var planned } ? InboundGroups.Changes(planned, latest) : [])
+        {
+            progress.Detail($"note: {UpProgress.Printable(note)}");
+        }
     }
 
     private Task<UserImportResponse> CopyUsersAsync(PanelSnapshot snapshot, bool panelServes, CancellationToken cancellationToken) =>

@@ -62,6 +62,17 @@ public sealed class PanelConversionTests
     }
 
     [Test]
+    public async Task A_restriction_that_begins_during_the_takeover_is_named()
+    {
+        using var before = new SamplePanel(PanelSearch.Marzban);
+        using var after = new SamplePanel(PanelSearch.Marzban, "INSERT INTO exclude_inbounds_association VALUES(2, 'VLESS WS TLS');");
+        (PanelSnapshot first, PanelSnapshot last) = ((await before.ReadAsync()).Snapshot, (await after.ReadAsync()).Snapshot);
+
+        Assert.That(InboundGroups.Changes(first, last), Has.One.Items.And.One.Contains("${user:!no-vless-ws-tls}"));
+        Assert.That(InboundGroups.Changes(last, last), Is.Empty);
+    }
+
+    [Test]
     public async Task An_inbound_that_few_users_had_stays_closed_to_all_others()
     {
         const string Excluded = "INSERT INTO exclude_inbounds_association VALUES(2, 'VLESS WS TLS'), (3, 'VLESS WS TLS');";
