@@ -129,8 +129,9 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         if (plan.Panel is { Service: var panel })
         {
             progress.Line(
-                $"{panel.Kind} is stopped, with its web pages and bots, and its files are unchanged. To go back, remove any "
-                    + "other servers, to which DNS would send its customers, and run on its server:"
+                $"{panel.Kind} is stopped, with its web pages and bots, and its files are unchanged. To go back, first remove any "
+                    + "other servers with 'nexaloak servers remove NAME --delay 0', because DNS would send customers to them. When "
+                    + "'nexaloak servers list' shows only the panel's server, run there:"
             );
             progress.Line($"  nexaloak vpn stop {FleetDirectory.Founder} >/dev/null && sleep 2 && {panel.HowToStart}");
             progress.Line(

@@ -32,6 +32,11 @@ internal static class InboundGroups
             select (tag, user)
         ).ToLookup(one => one.tag, one => one.user);
 
+        if (users.GroupBy(user => KeysOf(user)[^1]).Any(same => same.Select(user => user.Record.Id).Distinct().Count() > 1))
+        {
+            setup.Notes.Add("Users who share a subscription URL each get the inbounds of all of them, so that the URL keeps every link.");
+        }
+
         PanelUser[] everybody = [.. setup.UserInbounds.SelectMany(MembersOf).Distinct()];
         JsonObject? largest = setup.UserInbounds.MaxBy(inbound => MembersOf(inbound).Count());
         Dictionary<string, string> groups = [];

@@ -153,7 +153,7 @@ internal sealed class PanelReview
             string remedy = PanelLink.IsName(host)
                 ? $"After you add a server, run 'nexaloak dns add {host}' to make it one of the fleet's names."
                 : "The fleet's own URLs, which 'nexaloak users show' prints, work at every server.";
-            Notes.Add($"Old subscription URLs have {host}, which leads only to this server, so they fail if it is lost. {remedy}");
+            Notes.Add($"While {host} leads only to this server, old subscription URLs fail if it is lost. {remedy}");
         }
 
         // The usual recipes serve the panel under the same name as the links.

@@ -164,7 +164,9 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
             && (!_panelTokens.Add(file.PanelToken) || fleet.Users.OwnersOf(file.PanelToken).Any())
         )
         {
-            notes.Add("shares the old subscription URL with another user; it serves the first of them who is active");
+            notes.Add(
+                "shares the old subscription URL with another user; it serves the first of them who is active, with that user's quota"
+            );
         }
 
         if (file.Name != user.Record.Name)
