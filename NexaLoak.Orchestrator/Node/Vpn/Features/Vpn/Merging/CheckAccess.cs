@@ -141,7 +141,7 @@ internal static class CheckAccess
             "trojan" => "password",
             "shadowsocks" when (inbound["settings"] as JsonObject)?["nexaloakUsers"]?[0]?["method"] is not null => "password",
 
-            // Without any client, Xray would admit whoever has the server key, and refuse to add a user.
+            // Without any client, Xray would admit anyone with the server key, and refuse to add a user.
             "shadowsocks" when Shadowsocks2022.CipherOf(inbound).Length > 0 && inbound["settings"]!["nexaloakUsers"] is not null =>
                 "password",
 
