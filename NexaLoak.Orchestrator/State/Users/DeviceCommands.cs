@@ -20,7 +20,9 @@ internal static class DeviceCommands
             return Transition.Refused(fleet, $"No node with Raft id {origin.Proposer} is registered.");
         }
 
-        if (report.Users.Count > MostAtOnce || report.Users.Any(user => user.Devices.Count > DevicesPerUser || user.Devices.Any(device => device > ushort.MaxValue)))
+        uint maxKey = DeviceKinds.AreEnabled(fleet) ? DeviceKinds.Proxied : DeviceKinds.Hash;
+        if (report.Users.Count > MostAtOnce
+            || report.Users.Any(user => user.Devices.Count > DevicesPerUser || user.Devices.Any(device => device > maxKey)))
         {
             return Transition.Refused(fleet, "The report has too many users or devices, or an invalid one.");
         }

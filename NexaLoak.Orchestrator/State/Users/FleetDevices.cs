@@ -31,10 +31,10 @@ internal sealed record FleetDevices
     public FleetDevices OnlyRefused => Refused.IsEmpty ? None : new FleetDevices { Refused = Refused };
 
     /// <summary>How many of a user's devices are connected and not refused.</summary>
-    public int CountOf(ulong user) => Of(user).Count(device => !Refused.Contains(device.Key));
+    public int CountOf(ulong user) => CountPhones(Of(user).Select(device => device.Key).Where(key => !Refused.Contains(key)));
 
     /// <summary>How many of a user's devices are refused.</summary>
-    public int CountRefused(ulong user) => RefusedOf(user).Count();
+    public int CountRefused(ulong user) => CountPhones(RefusedOf(user));
 
     /// <summary>Each user is connected to a server from these addresses, and from no others.</summary>
     public FleetDevices With(string server, IEnumerable<(ulong User, IList<uint> Devices)> users)
@@ -76,7 +76,8 @@ internal sealed record FleetDevices
         foreach (ulong number in numbers.Distinct())
         {
             (ulong, uint)[] excess = users.ByNumber.GetValueOrDefault(number) is { Devices: > 0 } user
-                ? [.. Of(number).OrderByDescending(device => device.Value.Number).Skip((int)user.Devices).Select(device => device.Key)]
+                ? [.. Of(number).OrderByDescending(device => device.Value.Number).Select(device => device.Key)
+                    .GroupBy(key => DeviceKinds.Of(key.Device)).SelectMany(kind => kind.Skip((int)user.Devices))]
                 : [];
             refused = refused.Except(RefusedOf(number).Except(excess)).Union(excess);
         }
@@ -99,6 +100,10 @@ internal sealed record FleetDevices
         Devices = None.Devices.AddRange(record.Devices.Select(device => KeyValuePair.Create((device.User, device.Device), new Device(device.Number, [.. device.Servers])))),
         Refused = [.. record.Refused.SelectMany(user => user.Devices.Select(device => (user.User, device)))],
     };
+
+    // The fewest phones that explain the keys.
+    private static int CountPhones(IEnumerable<(ulong User, uint Device)> keys) =>
+        keys.CountBy(key => DeviceKinds.Of(key.Device)).Select(kind => kind.Value).DefaultIfEmpty().Max();
 
     private static void Disconnect(
         PagedMap<(ulong User, uint Device), Device>.Editor devices, IEnumerable<KeyValuePair<(ulong User, uint Device), Device>> gone, string server)

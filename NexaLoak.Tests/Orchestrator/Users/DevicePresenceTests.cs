@@ -14,6 +14,7 @@ public sealed class DevicePresenceTests
     private const uint Laptop = 10;
 
     private static readonly int RefusalSteps = (int)(DevicePresence.RefusalPeriod / DevicePresence.Interval);
+    private static readonly int ToleratedSteps = (int)(DevicePresence.Tolerance / DevicePresence.Interval);
 
     [TestCase(0, true)]
     [TestCase(1, true)]
@@ -23,6 +24,7 @@ public sealed class DevicePresenceTests
         var account = new Account(limit: 1) { KeepsConnections = keepsConnections };
         account.Run(3, (Home, 0));
 
+        Assert.That(account.Run(ToleratedSteps, (Home, 0), (Mobile, secondServer)), Is.All.Empty);
         uint[][] refused = account.Run(4 * RefusalSteps, (Home, 0), (Mobile, secondServer));
 
         Assert.That(refused[3..RefusalSteps], Is.All.EquivalentTo((uint[])[Home]));
@@ -36,7 +38,7 @@ public sealed class DevicePresenceTests
     {
         var account = new Account(limit: 1);
         account.Run(3, (Home, 0));
-        account.Run(3, (Home, 0), (Mobile, 0));
+        account.Run(ToleratedSteps + 3, (Home, 0), (Mobile, 0));
         account.Run(10, (Mobile, 0));
 
         Assert.That((account.Devices.CountOf(1), account.Devices.CountRefused(1)), Is.EqualTo((1, 1)));
@@ -63,7 +65,7 @@ public sealed class DevicePresenceTests
     {
         var account = new Account(limit: 1);
         account.Run(3, (Home, 0));
-        Assert.That(account.Run(4, (Home, 0), (Mobile, secondServer))[^1], Is.EqualTo([Home]));
+        Assert.That(account.Run(ToleratedSteps + 4, (Home, 0), (Mobile, secondServer))[^1], Is.EqualTo([Home]));
 
         Assert.That(account.Run(RefusalSteps, (Home, 0))[4..], Is.All.Empty);
     }
@@ -77,6 +79,29 @@ public sealed class DevicePresenceTests
 
         Assert.That(account.Run(10, (Laptop, 0), (Mobile, 0)), Is.All.Empty);
         Assert.That(account.Devices.CountOf(1), Is.EqualTo(2));
+    }
+
+    [TestCase(0)]
+    [TestCase(1)]
+    public void A_phone_that_uses_both_networks_at_each_change_is_never_refused(int secondServer)
+    {
+        var account = new Account(limit: 1);
+        for (int round = 0; round < 4; round++)
+        {
+            Assert.That(account.Run(8, round % 2 == 0 ? (Home, 0) : (Mobile, secondServer)), Is.All.Empty);
+            Assert.That(account.Run(ToleratedSteps, (Home, 0), (Mobile, secondServer)), Is.All.Empty);
+        }
+    }
+
+    [Test]
+    public void A_phone_may_use_both_address_families_and_a_proxy_but_sharing_over_one_is_stopped()
+    {
+        (uint, int)[] phone = [(Home, 0), (DeviceKinds.Ipv6 | Home, 1), (DeviceKinds.Proxied, 0)];
+        var account = new Account(limit: 1);
+
+        Assert.That(account.Run(RefusalSteps, phone), Is.All.Empty);
+        Assert.That((account.Devices.CountOf(1), account.Devices.CountRefused(1)), Is.EqualTo((1, 0)));
+        Assert.That(account.Run(ToleratedSteps + 4, [.. phone, (DeviceKinds.Ipv6 | Mobile, 0)])[^1], Is.EqualTo([DeviceKinds.Ipv6 | Home]));
     }
 
     [Test]
@@ -93,8 +118,9 @@ public sealed class DevicePresenceTests
     public void A_refusal_ends_on_a_server_that_has_lost_the_fleet()
     {
         var presence = new DevicePresence();
-        Assert.That(presence.Update([], [(1, Home)], TimeSpan.Zero).Refused, Is.Not.Empty);
-        Assert.That(presence.Update([], [(1, Home)], DevicePresence.RefusalPeriod).Refused, Is.Empty);
+        presence.Update([], [(1, Home)], TimeSpan.Zero);
+        Assert.That(presence.Update([], [(1, Home)], DevicePresence.Tolerance).Refused, Is.Not.Empty);
+        Assert.That(presence.Update([], [(1, Home)], DevicePresence.Tolerance + DevicePresence.RefusalPeriod).Refused, Is.Empty);
     }
 
     // One user on two servers. A device that leaves does not close its connections.

@@ -24,7 +24,7 @@ public sealed class EngineLimitTests
     private const string ForwardedFor = "proxy_set_header X-Forwarded-For $remote_addr; ";
     private const string ToPort = "proxy_pass http://127.0.0.1:<inner>;";
 
-    private static readonly HashSet<(ulong, uint)> FirstDevice = [(1, DeviceKey.Of(1, IPAddress.Parse("127.0.0.11")))];
+    private static readonly HashSet<(ulong, uint)> FirstDevice = [(1, DeviceKey.Of(1, IPAddress.Parse("127.0.11.1")))];
 
     private const string Reality = """
         "security": "reality", "realitySettings": {

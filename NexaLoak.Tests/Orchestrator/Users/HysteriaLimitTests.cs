@@ -75,14 +75,14 @@ public sealed class HysteriaLimitTests
             online.Select(user =>
                 $"{FleetUsers.NumberIn(user.Label)} {user.Address} {LimitedEngine.Users.Served(0).ContainsKey(user.Label)}"
             ),
-            Is.EquivalentTo(["1 127.0.0.11 True", "2 127.0.0.12 True"])
+            Is.EquivalentTo(["1 127.0.11.1 True", "2 127.0.12.1 True"])
         );
 
         int inRow = 0;
         await Eventually.Holds(
             () =>
             {
-                engine.Sessions.DropUdpFrom([IPAddress.Parse("127.0.0.11")]);
+                engine.Sessions.DropUdpFrom([IPAddress.Parse("127.0.11.1")]);
                 byte[] arrived = EngineLimitTests.Arrivals(site, (first, 1), (other, 2));
                 inRow = arrived.Contains((byte)1) ? 0 : inRow + arrived.Length;
                 return inRow >= 100;

@@ -199,7 +199,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
         StartClientAsync(
             $$"""
             {
-              "protocol": "vless", "sendThrough": "127.0.0.{{device}}", "streamSettings": { {{stream}} },
+              "protocol": "vless", "sendThrough": "127.0.{{device}}.1", "streamSettings": { {{stream}} },
               "settings": { "vnext": [{
                 "address": "{{Address}}", "port": <port>, "users": [{ "id": "{{IdOf(user)}}", "encryption": "none", "flow": "{{flow}}" }]
               }] }
@@ -214,7 +214,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
         JsonObject outbound = XrayOutbound.Of(entry, "app");
         using X509Certificate2 certificate = X509CertificateLoader.LoadCertificateFromFile(Path.Combine(_folder.Path, "site.crt"));
         outbound["streamSettings"]!["tlsSettings"]!["pinnedPeerCertSha256"] = certificate.GetCertHashString(HashAlgorithmName.SHA256);
-        outbound["sendThrough"] = $"127.0.0.{device}";
+        outbound["sendThrough"] = $"127.0.{device}.1";
         return StartClientAsync(outbound.ToJsonString(), "tcp,udp");
     }
 

@@ -40,19 +40,8 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane, int pid) :
     /// <inheritdoc/>
     public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant)
     {
-        // A data plane from before an upgrade lists the open connections instead.
-        DataPlaneReply reply = List(devices: true);
-        IEnumerable<DeviceUse> devices = reply.Devices?.Devices
-            ?? ConnectionsIn(reply)
-                .Select(DeviceKey.Of)
-                .Distinct()
-                .Select(one => new DeviceUse
-                {
-                    User = one.User,
-                    Device = one.Device,
-                    IsOpen = true,
-                });
-        return [.. devices.Where(device => isMeant(device.User))];
+        DeviceUse[]? devices = List(devices: true).Devices?.Devices.Where(device => isMeant(device.User)).ToArray();
+        return devices is [] or [{ Address.Length: > 0 }, ..] ? devices : [.. FromEarlierVersion(devices, isMeant)];
     }
 
     /// <inheritdoc/>
@@ -104,6 +93,25 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane, int pid) :
                 DroppedAddresses = { addresses.Select(address => address.ToString()) },
             }
         );
+
+    // A data plane from before an upgrade has other keys and no addresses, or lists no devices at all.
+    private IEnumerable<DeviceUse> FromEarlierVersion(DeviceUse[]? devices, Func<ulong, bool> isMeant)
+    {
+        Dictionary<(ulong, uint), DeviceUse>? listed = devices?.ToDictionary(device => (device.User, device.Device));
+        IEnumerable<DeviceUse> uses =
+            from connection in ConnectionsIn(List(devices: false))
+            let key = DeviceKey.Of(connection)
+            where isMeant(key.User)
+            let known = listed?.GetValueOrDefault((key.User, DeviceKey.OfEarlierVersion(key.User, connection.Client.Address)))
+            where listed is null || known is not null
+            select new DeviceUse(known ?? new DeviceUse { IsOpen = true })
+            {
+                User = key.User,
+                Device = key.Device,
+                Address = connection.Client.Address.ToString(),
+            };
+        return uses.OrderBy(use => use.IdleMs).DistinctBy(use => (use.User, use.Device));
+    }
 
     private static IEnumerable<UserConnection> ConnectionsIn(DataPlaneReply reply) =>
         reply

@@ -7,6 +7,7 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <remarks>
 /// The fleet refuses the oldest devices of a user who has too many, for as long as a server reports them. A refused device that is in use
 /// stays in the report, so it cannot come back as the newest. A silent one, such as a phone's previous address, leaves it at once.
+/// A refusal takes effect only after <see cref="Tolerance"/>, because a phone that changes networks uses both for a while.
 /// </remarks>
 internal sealed class DevicePresence
 {
@@ -19,6 +20,15 @@ internal sealed class DevicePresence
     /// <summary>How long a device is refused at most.</summary>
     public static readonly TimeSpan RefusalPeriod = TimeSpan.FromMinutes(2);
 
+    /// <summary>How long a user may have too many devices, unless one of them was refused lately.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(30);
+
+    // When a device of each user was last refused while it was in use.
+    private readonly Dictionary<ulong, TimeSpan> _refusedAt = [];
+
+    // Since when each user has had too many devices.
+    private Dictionary<ulong, TimeSpan> _excessSince = [];
+
     // For how many updates in a row each device has counted; 0 for one that was seen, but does not count.
     private Dictionary<Key, int> _ages = [];
     private Dictionary<Key, (TimeSpan Since, bool IsInUse)> _refusals = [];
@@ -30,7 +40,7 @@ internal sealed class DevicePresence
     public (HashSet<Key> Reported, HashSet<Key> Refused) Update(IEnumerable<DeviceUse> uses, IEnumerable<Key> refused, TimeSpan now)
     {
         HashSet<ulong> wasOverLimit = [.. _refusals.Keys.Select(device => device.User)];
-        _refusals = refused.ToDictionary(device => device, device => _refusals.GetValueOrDefault(device, (now, false)));
+        _refusals = Lasting([.. refused], now).ToDictionary(device => device, device => _refusals.GetValueOrDefault(device, (now, false)));
         HashSet<ulong> overLimit = [.. _refusals.Keys.Select(device => device.User)];
         HashSet<ulong> madeRoom = [];
         Dictionary<Key, int> ages = [];
@@ -48,7 +58,7 @@ internal sealed class DevicePresence
             }
             else if (age == 0 || !overLimit.Contains(use.User))
             {
-                counts = age == 0 ? idle < Interval : use.IsOpen || idle < MaxSilence;
+                counts = age == 0 ? idle < Interval : idle < MaxSilence || (use.IsOpen && !_excessSince.ContainsKey(use.User));
             }
             else
             {
@@ -61,10 +71,27 @@ internal sealed class DevicePresence
         }
 
         _ages = ages;
+
+        // A refusal that outlasts the silence is that of a device in use on another server.
+        foreach (Key device in _refusals.Keys.Where(device => _refusals[device].IsInUse || now - _refusals[device].Since > MaxSilence))
+        {
+            _refusedAt[device.User] = now;
+        }
+
         Key[] current = [.. _refusals.Keys.Where(device => now - _refusals[device].Since < RefusalPeriod)];
         return (
             [.. ages.Keys.Where(device => ages[device] > 0), .. current.Where(device => _refusals[device].IsInUse)],
             [.. current.Where(device => !madeRoom.Contains(device.User))]
         );
+    }
+
+    private IEnumerable<Key> Lasting(Key[] refused, TimeSpan now)
+    {
+        _excessSince = refused
+            .Select(device => device.User)
+            .Distinct()
+            .ToDictionary(user => user, user => _excessSince.GetValueOrDefault(user, now));
+        Array.ForEach([.. _refusedAt.Keys.Where(user => now - _refusedAt[user] >= RefusalPeriod)], user => _refusedAt.Remove(user));
+        return refused.Where(device => now - _excessSince[device.User] >= Tolerance || _refusedAt.ContainsKey(device.User));
     }
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -54,18 +53,12 @@ internal sealed class DeviceWatch(
         }
 
         _users = fleet.Users;
-
-        // An app tests its direct and its forwarded links at once, so an entry server's address would count as a second device.
-        IPAddress[] entries = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).Role == ServerRole.Entry)
-            .SelectMany(node => (string[])[node.Address, fleet.Bans.MainAddressOf(node)]).Select(IPAddress.Parse)];
-        IEnumerable<DeviceUse> uses = _online
-            .Update(
-                _watched.Count == 0 ? [] : sessions.DevicesOf(_watched),
-                online.Where(user => _watched.Contains(FleetUsers.NumberIn(user.Label))),
-                Time.GetElapsedTime(_start))
-            .Where(use => entries.All(entry => DeviceKey.Of(use.User, entry) != use.Device));
-        (HashSet<(ulong User, uint Device)> reported, HashSet<(ulong, uint)> refused) = _presence.Update(
-            uses, _hasCaughtUp ? fleet.Devices.Refused : [], Time.GetElapsedTime(_start));
+        IEnumerable<DeviceUse> uses = _online.Update(
+            _watched.Count == 0 ? [] : sessions.DevicesOf(_watched),
+            online.Where(user => _watched.Contains(FleetUsers.NumberIn(user.Label))),
+            Time.GetElapsedTime(_start));
+        (HashSet<(ulong User, uint Device)> reported, HashSet<(ulong User, uint Device)> refused) = _presence.Update(
+            DeviceSources.Classify(uses, fleet), _hasCaughtUp ? fleet.Devices.Refused : [], Time.GetElapsedTime(_start));
         bool isAnew = _fullReportAt is not { } last || Time.GetElapsedTime(last) >= Anew;
         if (isAnew)
         {
@@ -74,7 +67,7 @@ internal sealed class DeviceWatch(
         }
 
         Report(reported.GroupBy(one => one.User, one => one.Device).ToDictionary(user => user.Key, user => user.ToHashSet()), isAnew);
-        sessions.Refuse(refused);
+        sessions.Refuse(refused.Select(one => (one.User, one.Device & DeviceKinds.Hash)).ToHashSet());
     }
 
     // Limits over TCP do not depend on this list.

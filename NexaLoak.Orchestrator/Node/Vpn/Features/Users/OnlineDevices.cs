@@ -34,6 +34,7 @@ internal sealed class OnlineDevices
                 {
                     User = user,
                     Device = key.Device,
+                    Address = address.ToString(),
                     IsOpen = true,
                     IdleMs = (long)(now - last).TotalMilliseconds,
                 };

@@ -44,11 +44,13 @@ internal sealed class RecentRequests
             .. from source in _latest.Keys
             where isMeant(source.User)
             group source by (source.User, Device: DeviceKey.Of(source.User, source.Address)) into device
+            let last = device.Select(source => _latest[source]).MaxBy(entry => entry.Time)!
             select new DeviceUse
             {
                 User = device.Key.User,
                 Device = device.Key.Device,
-                Inbound = device.Select(source => _latest[source]).MaxBy(entry => entry.Time)!.Inbound,
+                Inbound = last.Inbound,
+                Address = last.Connection.Client.Address.ToString(),
                 IsOpen = device.Any(source => silences.Contains(source)),
                 IdleMs = device.Min(source => silences[source].Append((long)(now - _latest[source].Time).TotalMilliseconds).Min()),
             },
