@@ -8,21 +8,32 @@ internal static class ExitUsers
 {
     private const int ResetModulus = 65_521;
 
-    /// <summary>A user as an exit node knows it.</summary>
+    /// <summary>A user as an exit node knows it. A field that is not listed here stays on the voters.</summary>
     public static FleetUser Anonymize(FleetUser user) =>
-        user with
+        new()
         {
             Name = user.Number.ToString(CultureInfo.InvariantCulture),
-            NeedsExactName = false,
-            Note = "",
-            AddedUnixMs = 0,
-            QuotaBytes = 0,
-            TopUpBytes = 0,
-            TopUpUntilUnixMs = 0,
-            FirstResetUnixMs = 0,
-            ResetDays = 0,
-            ResetDayOfMonth = 0,
-            UsedBytes = 0,
+            Number = user.Number,
+
+            // How the user connects, and finds the subscription.
+            Id = user.Id,
+            Token = user.Token,
+            Credentials = user.Credentials,
+            LinkSettings = user.LinkSettings,
+            LastId = user.LastId,
+            LastToken = user.LastToken,
+            LastCredentials = user.LastCredentials,
+            LastLinkSettings = user.LastLinkSettings,
+            LastIdUntilUnixMs = user.LastIdUntilUnixMs,
+
+            // Where and when the user may connect.
+            Groups = user.Groups,
+            RuleTags = user.RuleTags,
+            Devices = user.Devices,
+            IsOff = user.IsOff,
+            ExpiresUnixMs = user.ExpiresUnixMs,
+            HoldMs = user.HoldMs,
+            UsedUpUntilUnixMs = user.UsedUpUntilUnixMs,
 
             // This shows a reset, but not when the user was added.
             CountedFromUnixMs = user.CountedFromUnixMs % ResetModulus,
