@@ -73,7 +73,17 @@ internal static class OperationCalls
         async Task<string> CallAsync(OperatorClient node, TRequest sent, CancellationToken cancellationToken)
         {
             TResponse response = await node.CallAsync(operation(), sent, cancellationToken);
-            return node.WantsJson ? JsonSerializer.Serialize(response, operation().ResponseType!) : describe(response);
+            return node.Render(operation(), response, describe);
         }
     }
+
+    /// <summary>A response of API v2, as JSON or as <paramref name="describe"/> renders it.</summary>
+    public static string Render<TRequest, TResponse>(
+        this OperatorClient node,
+        ApiOperation<TRequest, TResponse> operation,
+        TResponse response,
+        Func<TResponse, string> describe
+    )
+        where TRequest : class
+        where TResponse : class => node.WantsJson ? JsonSerializer.Serialize(response, operation.ResponseType!) : describe(response);
 }

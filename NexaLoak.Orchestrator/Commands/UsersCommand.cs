@@ -71,6 +71,7 @@ internal static class UsersCommand
             Post("enable", "Let a disabled user connect again.").WithExamples("nexaloak users enable alice"),
             RenameUserCommand.Build(Name),
             ExtendUserCommand.Build(Name),
+            DevicesCommand.Build(Name),
             BulkUsersCommand.Build(),
             renew,
             Post("reset", "Reset a user's used traffic.", Confirmation.Yes).WithExamples("nexaloak users reset alice"),

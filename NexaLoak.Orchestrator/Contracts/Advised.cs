@@ -13,6 +13,8 @@ internal static class Advised
 
     public static Message ShowLog(string name) => Command("getServerLog", $"servers logs {name}", ("name", name));
 
+    public static Message CountHardwareIds() => Command("setDevicePolicy", "users devices mode count");
+
     public static Message JoinServer() => Command("createJoinToken", "servers join-token");
 
     public static Message JoinEntryServer() => Command("createJoinToken", "servers join-token --entry", ("entry", "true"));

@@ -46,6 +46,9 @@ internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "di
     [Description("A filter, as in listUsers.")]
     public double? InactiveDays { get; init; }
 
+    [Description("A filter, as in listUsers."), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? LowOnData { get; init; }
+
     [Sensitive, Description("The selection that the dry run returned. No other users change. Required unless there are names.")]
     public string? Selection { get; init; }
 
@@ -77,7 +80,8 @@ internal sealed record BulkUsersResponse(
     [property: Description("Send it with the same request to apply the change. Null except in a dry run.")] string? Selection,
     [property: Description("Null if no user is affected.")] AccessImpact? Impact = null,
     [property: Description("For renew: what it costs users, and what it leaves open. For delete and disable: who can still connect.")]
-        string? Notice = null
+        string? Notice = null,
+    [property: Description("Where the device limit that the change sets cannot hold.")] IReadOnlyList<Message>? DeviceWarnings = null
 );
 
 internal sealed record UserUsageResponse(

@@ -11,7 +11,7 @@ internal abstract record UserSettings(
     [property: Description("Must not be null.")] bool? Enabled = null,
     [property: Description("Traffic limit per period. Null or 0 for unlimited.")] ulong? QuotaBytes = null,
     [property: Description("Length of the quota period, at most 3660. Null or 0 for a period that never ends.")] uint? ResetDays = null,
-    [property: Description("Maximum number of addresses connected at once. Null or 0 for unlimited.")] uint? MaxDevices = null,
+    [property: Description("Maximum number of devices, by hardware ID and by network. Null or 0 for unlimited.")] uint? MaxDevices = null,
     IReadOnlyList<string>? Groups = null,
     [property: Description("At most 512 characters. Null for an empty note.")] string? Note = null
 ) : PatchRequest
@@ -81,6 +81,12 @@ internal sealed record ListUsersRequest(
     [Description("Only users who were neither seen nor added in this many days.")]
     public double? InactiveDays { get; init; }
 
+    [
+        Description("Whether the user can connect, and has used at least 80 % of the data."),
+        JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)
+    ]
+    public bool? LowOnData { get; init; }
+
     [OneOf("name", "created", "expires", "usage", "quota", "lastSeen"), Description("The default is name. Unlimited sorts highest.")]
     public string? Sort { get; init; }
 
@@ -147,8 +153,11 @@ internal sealed record UserResponse(
     [Description("Whether the user had traffic in the last 90 seconds.")]
     public bool Online { get; init; }
 
-    [Description("Addresses that are refused for now, because newer ones fill the device limit.")]
+    [Description("Networks that are over the device limit. They are refused once that has lasted 30 seconds.")]
     public int RefusedDevices { get; init; }
+
+    [Description("Where the device limit that this request sets cannot hold. Null otherwise.")]
+    public IReadOnlyList<Message>? DeviceWarnings { get; init; }
 
     [Description("When an app last downloaded the subscription. It lags by about ten seconds.")]
     public DateTimeOffset? LastFetchAt { get; init; }
@@ -177,6 +186,14 @@ internal sealed record UserResponse(
     public IReadOnlyDictionary<string, string>? Credentials { get; init; }
 }
 
+/// <summary>How many users need the seller's attention. Disabled users count in none of the groups.</summary>
+internal sealed record UserAttentionResponse(
+    int Expired,
+    int QuotaExceeded,
+    [property: Description("Active users who will expire within three days.")] int Expiring,
+    [property: Description("As in the filter lowOnData.")] int LowOnData
+);
+
 internal sealed record RemovedUserResponse(
     string Name,
     [property: Description("The unmanaged inbounds that still admit the user. Null for none.")] string? Notice = null
@@ -193,6 +210,7 @@ internal sealed record RemovedUserResponse(
 [JsonSerializable(typeof(BulkUsersRequest))]
 [JsonSerializable(typeof(BulkUsersResponse))]
 [JsonSerializable(typeof(UserUsageResponse))]
+[JsonSerializable(typeof(UserAttentionResponse))]
 [JsonSerializable(typeof(Page<UserResponse>))]
 [JsonSerializable(typeof(RemovedUserResponse))]
 [JsonSerializable(typeof(UserQrCodeRequest))]

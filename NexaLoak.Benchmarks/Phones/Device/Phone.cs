@@ -60,6 +60,16 @@ internal sealed class Phone : IAsyncDisposable
     public Task<CommandResult> FetchAsync() =>
         RequestAsync(seconds: 20, "--user-agent", Options.App.UserAgent, Options.Subscription.AbsoluteUri + Options.App.UrlSuffix);
 
+    /// <summary>Stops the core, updates the subscription without the tunnel, and runs the new profile, which it returns.</summary>
+    public async Task<string> UpdateAsync()
+    {
+        (
+            await Host.RunAsync("sh", "-c", $"pkill -x {Options.App.Core}; while pgrep -r R,S,D -x {Options.App.Core}; do sleep 0.1; done")
+        ).Require();
+        ProxyPort = null;
+        return await StartCoreAsync();
+    }
+
     /// <summary>Replaces its interface with one at another address. The core keeps running.</summary>
     public async Task ChangeNetworkAsync()
     {
@@ -76,12 +86,14 @@ internal sealed class Phone : IAsyncDisposable
 
     private Line NewLine() => new(Options.Carrier.Router, Host.Network, Options.Carrier.NextSubnet(Options.Versions), Options.Quality);
 
-    private async Task StartCoreAsync()
+    private async Task<string> StartCoreAsync()
     {
         App app = Options.App;
-        string config = app.Choose(await Host.SucceedsAsync(FetchAsync, "the subscription opens"));
+        string served = await Host.SucceedsAsync(FetchAsync, "the subscription opens");
+        string config = app.Choose(served);
         ProxyPort = Options.MeasuresMemory
             ? await app.StartAsync(Host, CoreMemory.AddEndpoint(app, config), CoreMemory.Variables)
             : await app.StartAsync(Host, config, variables: []);
+        return served;
     }
 }

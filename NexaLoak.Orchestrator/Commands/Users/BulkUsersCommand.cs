@@ -97,6 +97,7 @@ internal static class BulkUsersCommand
             Online = filter.Online,
             ExpiringDays = filter.ExpiringDays,
             InactiveDays = filter.InactiveDays,
+            LowOnData = filter.LowOnData,
             By = arguments.GetValue(By),
             Kind = ExtendUserCommand.ReadKind(arguments),
             GraceDays = action == "renew" ? UsersCommand.ReadDays(arguments.GetRequiredValue(UsersCommand.Days)) : null,

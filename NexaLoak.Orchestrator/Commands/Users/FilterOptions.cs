@@ -25,9 +25,13 @@ internal static class FilterOptions
     private static readonly Option<bool?> Online = new("--online") { Description = "Only users with traffic in the last 90 seconds." };
     private static readonly Option<string?> Expiring = Duration("--expiring", "Only users who will expire within this time, such as 7d.");
     private static readonly Option<string?> Inactive = Duration("--inactive", "Only users who were neither seen nor added in this time.");
+    private static readonly Option<bool?> LowOnData = new("--low-on-data")
+    {
+        Description = "Only users who can connect, and have used at least 80 % of their data.",
+    };
 
     /// <summary>The options.</summary>
-    public static Option[] All => [Search, State, Group, Online, Expiring, Inactive];
+    public static Option[] All => [Search, State, Group, Online, Expiring, Inactive, LowOnData];
 
     /// <summary>The given conditions.</summary>
     public static ListUsersRequest Read(ParseResult arguments) =>
@@ -36,6 +40,7 @@ internal static class FilterOptions
             Online = arguments.GetValue(Online),
             ExpiringDays = TypedDuration.ReadDays(arguments.GetValue(Expiring) ?? ""),
             InactiveDays = TypedDuration.ReadDays(arguments.GetValue(Inactive) ?? ""),
+            LowOnData = arguments.GetValue(LowOnData),
         };
 
     private static Option<string?> Duration(string name, string description) =>

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -35,12 +37,39 @@ internal static class ListUsersCommand
     {
         var list = new Command("list", "List, search and sort users.");
         Array.ForEach([.. Options, LocalNode.Config, LocalNode.Json], list.Options.Add);
-        list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync(Route(arguments), cancellation)));
+        list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => ListAsync(node, arguments, cancellation)));
         return list.WithExamples(
             "nexaloak users list",
             "nexaloak users list --expiring 7d --sort expires",
             "nexaloak users list --sort usage --descending --limit 20"
         );
+    }
+
+    // Scripts parse the lines, so only a terminal gets the counts.
+    private static async Task<string> ListAsync(OperatorClient node, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        string users = await node.GetAsync(Route(arguments), cancellationToken);
+        if (Console.IsOutputRedirected || node.WantsJson || FilterOptions.Read(arguments) != new ListUsersRequest())
+        {
+            return users;
+        }
+
+        try
+        {
+            string[] counts = UserAttention.Describe(
+                await node.CallAsync(UserOperations.Attention, new EmptyRequest(), cancellationToken),
+                "--state expired",
+                "--state quota-exceeded",
+                $"--state active --expiring {UserAttention.ExpiringDays}d",
+                "--low-on-data"
+            );
+            return counts.Length == 0 ? users : $"{users}\n\n{string.Join('\n', counts)}";
+        }
+        catch (OperatorException error) when (error.Error == ApiError.NotFound)
+        {
+            // A node of an earlier version has no counts.
+            return users;
+        }
     }
 
     private static string Route(ParseResult arguments)
@@ -58,6 +87,7 @@ internal static class ListUsersCommand
             ("online", filter.Online),
             ("expiringDays", filter.ExpiringDays),
             ("inactiveDays", filter.InactiveDays),
+            ("lowOnData", filter.LowOnData),
             ("sort", arguments.GetValue(Sort)?.Replace("last-seen", "lastSeen", StringComparison.Ordinal)),
             ("descending", arguments.GetValue(Descending)),
             ("pageSize", limit),

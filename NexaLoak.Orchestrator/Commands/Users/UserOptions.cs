@@ -47,7 +47,7 @@ internal static class UserOptions
 
     private static readonly Option<int?> Devices = new Option<int?>("--devices")
     {
-        Description = "Device limit: the number of addresses connected at once, across all servers; 0 for unlimited.",
+        Description = "Device limit, by hardware ID and by the networks that are connected at once; 0 for unlimited.",
         HelpName = "N",
     }.InRange(0, MaxDevices);
 

@@ -53,7 +53,11 @@ internal sealed record UserOutput(string Text, IReadOnlyList<string> Links, IRea
         new(text, user.Links ?? [], [.. WarningsOf(user).OfType<string>().Select(warning => UserText.Warning + warning)]);
 
     private static string?[] WarningsOf(UserResponse user) =>
-        [user.LinkWarning, user.Impact is { AtRisk: > 0 } ? ImpactText.Summary(user.Impact) : null];
+        [
+            user.LinkWarning,
+            user.DeviceWarnings is { } gaps ? string.Join(' ', gaps) : null,
+            user.Impact is { AtRisk: > 0 } ? ImpactText.Summary(user.Impact) : null,
+        ];
 
     // The fallback for a node that gives only text. A link has no spaces, and a sentence has.
     private static UserOutput FromText(string text) =>

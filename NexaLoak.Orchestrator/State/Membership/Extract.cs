@@ -56,6 +56,7 @@ internal static class Extract
             Machines = Rented(fleet.Machines.Of(name)),
             Users = fleet.Users.Nameless,
             Devices = fleet.Devices.OnlyRefused,
+            HardwareIdMode = fleet.HardwareIdMode,
             Traffic = fleet.Traffic.OnlyMark(name),
             Engine = fleet.Engine.For(name),
             Relays = RelayWatch.ToExitNode(fleet, name),

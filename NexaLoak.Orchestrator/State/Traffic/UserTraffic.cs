@@ -1,4 +1,5 @@
 using System.Text;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -26,6 +27,9 @@ internal sealed record UserTraffic
     /// <summary>That app's name and version; empty if it is unknown.</summary>
     public string App { get; init; } = "";
 
+    /// <summary>The devices that have downloaded the subscription with a hardware ID.</summary>
+    public DeviceSlots Slots { get; init; } = DeviceSlots.None;
+
     /// <summary>Of a user on hold: the <see cref="FirstUse.Excess"/> at the last report.</summary>
     public ulong OnHoldBytes { get; init; }
 
@@ -46,7 +50,8 @@ internal sealed record UserTraffic
     public ulong DigestAs(ulong user) =>
         RowDigest.Of(_days, user, (ulong)SeenUnixMs, Latest.Digest, Other?.Digest ?? 0)
         ^ (FetchedUnixMs == 0 ? 0 : RowDigest.Of(Encoding.UTF8.GetBytes(App), user, (ulong)FetchedUnixMs))
-        ^ (OnHoldBytes == 0 ? 0 : RowDigest.Of([], user, OnHoldBytes));
+        ^ (OnHoldBytes == 0 ? 0 : RowDigest.Of([], user, OnHoldBytes))
+        ^ Slots.DigestAs(user);
 
     /// <summary>Whether the user is connected and does something.</summary>
     public bool IsOnline(long nowUnixMs) => SeenUnixMs != 0 && Math.Abs(nowUnixMs - SeenUnixMs) < OnlineMs;
@@ -89,6 +94,7 @@ internal sealed record UserTraffic
         FetchedUnixMs = FetchedUnixMs,
         App = App,
         OnHoldBytes = OnHoldBytes,
+        HardwareIds = Slots.ToRecord(),
         PeriodUnixMs = Latest.PeriodUnixMs,
         Up = Latest.Up,
         Down = Latest.Down,
@@ -106,6 +112,7 @@ internal sealed record UserTraffic
         FetchedUnixMs = record.FetchedUnixMs,
         App = record.App,
         OnHoldBytes = record.OnHoldBytes,
+        Slots = DeviceSlots.From(record.HardwareIds),
         Latest = Usage.From(record.PeriodUnixMs, record.Up, record.Down, record.Shares),
         Other = record.Other is { } other ? Usage.From(other.PeriodUnixMs, other.Up, other.Down, other.Shares) : null,
         Days = History.From(record.Days),

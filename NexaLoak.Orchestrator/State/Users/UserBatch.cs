@@ -90,6 +90,16 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
             }
         }
 
+        // The UUID is the salt of the hardware IDs, and a user without a limit has none.
+        if (before is { Devices: > 0 } && (before.Id != user.Id || user.Devices == 0))
+        {
+            UserTraffic? counted = _traffic.GetValueOrDefault(user.Number) ?? fleet.Traffic.Users.GetValueOrDefault(user.Number);
+            if (counted is not null && counted.Slots != DeviceSlots.None)
+            {
+                _traffic[user.Number] = counted with { Slots = DeviceSlots.None };
+            }
+        }
+
         _saved[user.Name] = user with { RuleTags = before?.RuleTags ?? "" };
         return null;
     }

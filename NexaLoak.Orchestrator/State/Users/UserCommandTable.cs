@@ -17,6 +17,9 @@ internal static class UserCommandTable
             FromVoter(Kind.RenameUser, (fleet, command, _) => UserRenaming.Rename(fleet, command.RenameUser)),
             FromVoter(Kind.RemoveUsers, (fleet, command, _) => UserCommands.Remove(fleet, command.RemoveUsers)),
             FromVoter(Kind.ChangeUsers, (fleet, command, origin) => UserChanges.Change(fleet, command.ChangeUsers, origin)),
+            FromVoter(Kind.SetHardwareIdMode, (fleet, command, _) => HardwareIds.SetMode(fleet, command.SetHardwareIdMode)),
+            FromVoter(Kind.ReportHardwareIds, (fleet, command, origin) => HardwareIds.Report(fleet, command.ReportHardwareIds, origin)),
+            FromVoter(Kind.RemoveHardwareIds, (fleet, command, _) => HardwareIds.Remove(fleet, command.RemoveHardwareIds)),
             FromAnyServer(
                 Kind.ReportDevices,
                 (fleet, command, origin) => DeviceCommands.Report(fleet, command.ReportDevices, origin),

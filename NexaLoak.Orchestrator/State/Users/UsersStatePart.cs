@@ -11,6 +11,7 @@ internal sealed class UsersStatePart : IStatePart
     {
         snapshot.Users = fleet.Users.ToRecord();
         snapshot.Devices = fleet.Devices.ToRecord();
+        snapshot.HardwareIdMode = fleet.HardwareIdMode;
         snapshot.ImportBaselines.AddRange(UserImports.Encode(fleet));
         snapshot.PanelLinks.AddRange(fleet.PanelLinks.Values);
     }
@@ -21,6 +22,7 @@ internal sealed class UsersStatePart : IStatePart
         {
             Users = FleetUsers.From(snapshot.Users),
             Devices = FleetDevices.From(snapshot.Devices),
+            HardwareIdMode = snapshot.HardwareIdMode,
             ImportBaselines = UserImports.Decode(fleet, snapshot.ImportBaselines),
             PanelLinks = FleetData.Empty.PanelLinks.AddRange(snapshot.PanelLinks.Select(link => KeyValuePair.Create(link.Id, link))),
         };

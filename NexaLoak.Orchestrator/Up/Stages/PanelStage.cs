@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -32,6 +33,9 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
             // After an interruption, the fleet may have the ports without having passed the test.
             await panel.Service.GiveBackAsync(Server, cancellationToken);
             await node.CallAsync(VpnServiceOperations.Stop, new NameRequest(Server), cancellationToken);
+
+            // A panel's limits usually count addresses, so a customer's second device must not lose its subscription.
+            await node.CallAsync(DeviceOperations.SetPolicy, new DevicePolicy("off"), cancellationToken);
             UserImportResponse first = await CopyUsersAsync(snapshot, panelServes: true, cancellationToken);
             progress.Detail($"the fleet has {first.Total - first.Skipped.Count} of the {Plural.Of(first.Total, "user")} of {Kind}");
             await SetConfigAsync(conversion, cancellationToken);

@@ -112,6 +112,34 @@ public sealed class AlertControllerTests
         await time.AdvanceUntilAsync(() => controller.Health.DegradedSince is null, "it recovers");
     }
 
+    [Test]
+    public async Task The_summary_is_sent_once_a_day_whoever_leads()
+    {
+        var heard = new ConcurrentQueue<string>();
+        await using WebApplication webhook = await ListenAsync(heard);
+        (var time, var log, var secrets) = (new ManualTimeProvider(), new FakeLog(), new FakeSecrets());
+        log.AddHealthyNodes(3);
+        log.Send(FleetBuilder.Agree());
+        var expired = new UserRecord { Name = "anna", Id = $"{Guid.Empty}", ExpiresUnixMs = 1 };
+        log.Send(new Command { SaveUsers = new SaveUsers { Users = { expired } } });
+        var raft = new FakeRaft(log);
+        raft.Lead(1);
+        raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
+        time.Advance(TimeSpan.FromHours(32) - time.GetUtcNow().TimeOfDay);
+        secrets.Texts[SecretNames.Alerts] = $$"""{ "dailySummary": "9:00", "webhooks": ["{{webhook.Urls.Single()}}"] }""";
+
+        foreach ((int hours, int expected) in new[] { (0, 0), (1, 1), (1, 1), (22, 1), (1, 2) })
+        {
+            time.Advance(TimeSpan.FromHours(hours));
+            await using var running = RunningWork.Start(Create(raft, log, secrets, time));
+            await time.AdvanceUntilAsync(() => Recorded() == expected, "the summary is recorded");
+            await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
+            Assert.That(heard, Has.Exactly(expected).EndsWith("Expired: 1 (users state=expired)"));
+        }
+
+        int Recorded() => log.Entries.Count(entry => Command.Parser.ParseFrom(entry.Command).NoteChat is not null);
+    }
+
     private static AlertController Create(FakeRaft raft, FakeLog log, FakeSecrets secrets, TimeProvider time)
     {
         var self = new NodeDescription(

@@ -347,6 +347,7 @@ public sealed class DailyTaskTests
         Assert.That(await FieldAsync(Name, "quotaBytes"), Is.EqualTo($"{60 * Gigabyte}"));
 
         await _page.TapAsync("Renew");
+        await _page.TapAsync("Other terms");
         await _page.TapAsync("Preview");
         await _page.ShowsAsync("0 B of 120 GB");
         await _page.InspectAsync("renew");

@@ -60,7 +60,7 @@ internal sealed class FormTests : BrowserFleet
     private async Task SaveEveryFormUnchangedAsync()
     {
         ulong audited = Fleet.State.Access.Audited;
-        foreach ((string page, int forms) in new[] { ("server/n1", 1), ("user/anna", 2), ("servers", 3), ("vpn", 1), ("settings", 6) })
+        foreach ((string page, int forms) in new[] { ("server/n1", 1), ("user/anna", 2), ("servers", 3), ("vpn", 1), ("settings", 7) })
         {
             await Page.ReadAsync($"location.hash = '{page}'");
             await Page.WaitAsync($"{Editors}.length === {forms} && !document.querySelector('[aria-busy]')");
@@ -91,6 +91,16 @@ internal sealed class FormTests : BrowserFleet
         await CallAsync("PATCH", "branding", """{ "title": "Concurrent" }""");
         await Page.AnswerAsync("Save");
         Assert.That((Fleet.State.Branding.Title, Fleet.State.Branding.App), Is.EqualTo(("Concurrent", "V2Box")));
+
+        await Page.TapAsync("Edit…", card: "hardware-ids");
+        await Page.ChooseAsync("Hardware IDs", "Ignore hardware IDs");
+        await Page.AnswerAsync("Save");
+        Assert.That($"{Fleet.State.HardwareIdMode}", Is.EqualTo("Off"));
+
+        await Page.TapAsync("Daily summary");
+        await Page.TypeAsync("Time in UTC", "۹:۳۰");
+        await Page.AnswerAsync("Save");
+        await Page.ShowsAsync("09:30 UTC");
 
         await Page.TapAsync("Edit… 7");
         await Page.TapAsync("Manage users");

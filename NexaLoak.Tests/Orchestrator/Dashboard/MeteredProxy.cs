@@ -9,10 +9,14 @@ internal sealed class MeteredProxy : IAsyncDisposable
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _accepting;
+    private readonly Func<TcpClient> _open;
     private long _bytes;
 
-    public MeteredProxy(Uri target)
+    /// <param name="target">Where the connections lead.</param>
+    /// <param name="open">Opens their sockets, for a target in another network namespace.</param>
+    public MeteredProxy(Uri target, Func<TcpClient>? open = null)
     {
+        _open = open ?? (() => new TcpClient());
         _listener.Start();
         _accepting = AcceptAsync(target);
     }
@@ -48,7 +52,7 @@ internal sealed class MeteredProxy : IAsyncDisposable
     private async Task ForwardAsync(TcpClient accepted, Uri target)
     {
         using TcpClient client = accepted;
-        using var server = new TcpClient();
+        using TcpClient server = _open();
         await server.ConnectAsync(target.Host, target.Port);
         (Stream near, Stream far) = (client.GetStream(), server.GetStream());
         await Task.WhenAny(CopyAsync(near, far), CopyAsync(far, near));

@@ -34,4 +34,28 @@ internal sealed class UserRowTests : BrowserFleet
             Assert.That((string?)(await CallAsync("GET", "users/anna"))["state"], Is.EqualTo(state));
         }
     }
+
+    [Test]
+    public async Task The_list_counts_who_needs_attention_below_a_warning_of_one_line()
+    {
+        await CallAsync("POST", "users", """{ "name": "anna", "expiresText": "30d" }""");
+        await CallAsync("POST", "users", """{ "name": "ben", "expiresText": "2d" }""");
+        await CallAsync("POST", "users", """{ "name": "carla", "expiresText": "2d", "enabled": false }""");
+        await CallAsync("POST", "users", """{ "name": "dora", "expiresAt": "2020-01-01T00:00:00Z" }""");
+        await CallAsync("POST", "servers/n1/drain");
+        await LogInAsync();
+        await Page.GoAsync("users");
+
+        await Page.TapAsync("Expiring in 3 days 1");
+        await Page.ListsAsync("1 user", "ben");
+        await Page.TapAsync("Expired 1");
+        await Page.ListsAsync("1 user", "dora");
+        await Page.TapAsync("Expired 1");
+        await Page.ListsAsync("4 users", "anna");
+
+        await Page.WaitAsync("document.querySelector('#verdict dl') && document.getElementById('verdict').offsetHeight < 48");
+        await Page.InspectAsync("attention");
+        await Page.TapAsync("Overview", card: "verdict");
+        await Page.WaitAsync("document.querySelector('#verdict dl').checkVisibility()");
+    }
 }

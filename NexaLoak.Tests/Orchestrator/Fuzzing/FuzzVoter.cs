@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
@@ -50,7 +51,19 @@ internal sealed class FuzzVoter : IRevisionSecrets, IDisposable
         var requests = new FleetRequests(fleet.State, new FleetProposer(fleet.Raft, fleet.Time), fleet.Time);
         var assignment = new ServerAssignment(fleet.State, requests, ways, fleet.Time);
         var secrets = new FakeSecrets { Texts = { [SecretNames.Marzban] = PanelKey } };
-        _subscriptions = new SubscriptionDesk(fleet.State, ways, assignment, secrets, Settings, site, FuzzFleet.Self, Fetches, fleet.Time);
+        Devices = new DeviceAdmission(fleet.State, requests, fleet.Time, NullLogger<DeviceAdmission>.Instance);
+        _subscriptions = new SubscriptionDesk(
+            fleet.State,
+            ways,
+            assignment,
+            secrets,
+            Settings,
+            site,
+            FuzzFleet.Self,
+            Fetches,
+            Devices,
+            fleet.Time
+        );
     }
 
     public VpnSettings Settings { get; } = new(20_000) { Engine = EngineKind.Xray, Run = VpnRun.Child };
@@ -62,6 +75,8 @@ internal sealed class FuzzVoter : IRevisionSecrets, IDisposable
     public ImpactCheck Impact { get; }
 
     public PendingFetches Fetches { get; } = new();
+
+    public DeviceAdmission Devices { get; }
 
     public IReadOnlyDictionary<string, string> On(string server, FleetData? fleet = null) =>
         new Dictionary<string, string> { [SecretNames.RealityKey] = Key };

@@ -12,7 +12,21 @@ internal static class UserCommandGenerator
 
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
     public static Gen<Command> Users() =>
-        Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), RenewMany(), Remove(), Report(), Traffic(), Correct(), Rename(), Fetch());
+        Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), RenewMany(), Remove(), Report(), Traffic(), Correct(),
+            Rename(), Fetch(), HardwareIds());
+
+    private static Gen<Command> HardwareIds() =>
+        from user in Gen.Choose(1, 3)
+        from hash in Gen.Elements(0UL, 1UL, 2UL, ulong.MaxValue)
+        from model in Name
+        from mode in Gen.Choose(0, 3)
+        let device = hash == 0 ? null : new HardwareIdRecord { Hash = hash, Model = model }
+        let fetch = new HardwareIdFetch { User = (ulong)user, Device = device, IsNew = mode > 0 }
+        from command in Gen.Elements(
+            new Command { SetHardwareIdMode = new SetHardwareIdMode { Mode = (HardwareIdMode)mode } },
+            new Command { ReportHardwareIds = new ReportHardwareIds { Fetches = { fetch, fetch } } },
+            new Command { RemoveHardwareIds = new RemoveHardwareIds { User = (ulong)user, Hash = hash } })
+        select command;
 
     private static Gen<Command> Rename() =>
         from user in Gen.Choose(1, 3)

@@ -71,7 +71,7 @@ internal sealed partial class ClientAppTests
         string page = PageFor(browser, Reality, Reality with { Network = "xhttp" });
 
         Assert.That(Offered(page), Is.EqualTo(apps));
-        Assert.That(page, Does.Match($"Recommended.*>Happ</a>\n<span>[^<]*<a [^>]*href=\"https://{store}/"));
+        Assert.That(page, Does.Match($"Install the app: <bdi>Happ[^<]*</bdi></h3><span>[^<]*<a [^>]*href=\"https://{store}/"));
     }
 
     [Test]
@@ -80,7 +80,7 @@ internal sealed partial class ClientAppTests
         const string WithXray = "Happ, Streisand, INCY, V2Box";
         Assert.That(Offered(PageFor(Phone, Reality, Tls)), Is.EqualTo($"{WithXray}, Hiddify, Shadowrocket, Stash"));
         Assert.That(Offered(PageFor(Phone, Reality, Tls with { Network = "xhttp" })), Is.EqualTo(WithXray));
-        Assert.That(PageFor(Phone, Tls with { Network = "quic" }), Does.Contain("No known app").And.Not.Contain("Recommended"));
+        Assert.That(PageFor(Phone, Tls with { Network = "quic" }), Does.Contain("No known app").And.Not.Contain("Install the app"));
     }
 
     [Test]
@@ -191,7 +191,7 @@ internal sealed partial class ClientAppTests
 
     private static string PageFor(string browser, params ClientServer[] servers) =>
         UserPage.Of(
-            new PageContent("A&B", "", "https://x.test/t", [], servers, FleetUser.From(new UserRecord()), 0, 0)
+            new PageContent("A&B", "", "https://x.test/t", [], servers, FleetUser.From(new UserRecord { Id = $"{Guid.Empty}" }), 0, 0)
             {
                 System = ClientSystem.Of(browser),
             },
@@ -200,6 +200,6 @@ internal sealed partial class ClientAppTests
 
     private static string Offered(string page) => string.Join(", ", Button().Matches(page).Select(button => button.Groups[1].Value));
 
-    [GeneratedRegex("data-platforms=[^>]*>([^<]*)")]
+    [GeneratedRegex("data-app=\"([^\"]*)")]
     private static partial Regex Button();
 }

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions;
@@ -64,6 +65,21 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
         AssertNone(new SubscriptionQuery(token) { Agent = "clash-verge" });
         AssertNone(new SubscriptionQuery(token) { Form = "assign" });
         AssertNone(new SubscriptionQuery("another"));
+    }
+
+    [TestCase("id")]
+    [TestCase("signed-by-another-panel")]
+    public async Task Where_hardware_IDs_count_an_answer_is_repeated_only_to_its_device(string token)
+    {
+        var phone = new SubscriptionQuery(token) { Device = new ClientDevice("phone", "") };
+        Know(Anna with { Devices = 1 }, mode: HardwareIdMode.Require);
+        _answer = Links;
+        await _subscriptions.FindAsync(phone, default);
+        _answer = null;
+
+        Assert.That(await _subscriptions.FindAsync(phone, default), Is.EqualTo(Links));
+        AssertNone(phone with { Device = new ClientDevice("tablet", "") });
+        AssertNone(phone with { Device = ClientDevice.None });
     }
 
     [Test]
@@ -214,7 +230,7 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
         _answer = null;
     }
 
-    private void Know(FleetUser? user, ulong configVersion = 1, string config = "{}") =>
+    private void Know(FleetUser? user, ulong configVersion = 1, string config = "{}", HardwareIdMode mode = HardwareIdMode.Off) =>
         _state.Show(
             FleetSnapshotCodec.Encode(
                 new FleetView(
@@ -222,6 +238,7 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
                     FleetData.Empty with
                     {
                         Vpn = new VpnDocument { Version = configVersion, Text = config },
+                        HardwareIdMode = mode,
                     }
                 )
             ),

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 
@@ -15,7 +16,7 @@ internal sealed class UserPageTests
     {
         Name = "anna",
         Number = 1,
-        Id = "id",
+        Id = "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11",
         CountedFromUnixMs = Now,
     };
     private static readonly ClientServer Server = new()
@@ -66,7 +67,7 @@ internal sealed class UserPageTests
         {
             Assert.That(
                 UserPage.Of(Page with { Servers = [] }, text.Code),
-                Does.Contain(text.NoServersAdvice).And.Not.Contain(text.Active).And.Not.Contain(text.AppAdvice)
+                Does.Contain(text.NoServersAdvice).And.Not.Contain(text.Active).And.Not.Contain(text.Install)
             );
         }
     }
@@ -81,6 +82,18 @@ internal sealed class UserPageTests
                 .And.Contain("vless://id@192.0.2.1:443")
                 .And.Not.Contain(Anna.Name)
         );
+
+    [Test]
+    public void Every_language_has_three_steps_and_a_reference_by_which_support_finds_the_user()
+    {
+        Assert.That(new UserSearch(Page.Reference, _ => []).Matches(Anna), Is.True);
+        foreach (PageText text in Translations.All)
+        {
+            string reference = $"{text.Reference}</dt><dd><bdi class=\"reference\">{Page.Reference}<";
+            Assert.That(UserPage.Of(Page, text.Code).Split("<li>"), Has.Length.EqualTo(4).And.One.Contains(reference));
+            Assert.That(UserPage.Of(Page with { User = Anna with { ExpiresUnixMs = Now } }, text.Code), Does.Contain(reference));
+        }
+    }
 
     [TestCase("v2rayNG را امشب نصب کنید", "rtl")]
     [TestCase("New servers for ایران", "auto")]

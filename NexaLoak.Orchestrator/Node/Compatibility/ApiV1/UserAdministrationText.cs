@@ -89,6 +89,7 @@ internal static class UserAdministrationText
             + (unnamed == 0 ? "." : $" and {unnamed} more.")
             + (unchanged == 0 ? "" : $" Skipped {Plural.Of(unchanged, "user")}: {reason}.")
             + ImpactText.Describe(result.Impact)
-            + (result.Notice is null ? "" : $"\n{result.Notice}");
+            + (result.Notice is null ? "" : $"\n{result.Notice}")
+            + UserText.WarnOfDevices(result.DeviceWarnings);
     }
 }

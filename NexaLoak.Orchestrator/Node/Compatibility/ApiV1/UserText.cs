@@ -16,7 +16,11 @@ internal static class UserText
 
     /// <summary>An answer with links, followed by the warning about them if there is one.</summary>
     public static string WithWarning(UserResponse user, string answer) =>
-        user.LinkWarning is { } warning ? $"{answer}\n{Warning}{warning}" : answer;
+        (user.LinkWarning is { } warning ? $"{answer}\n{Warning}{warning}" : answer) + WarnOfDevices(user.DeviceWarnings);
+
+    /// <summary>A further line that says where a new device limit cannot hold; empty if it holds.</summary>
+    public static string WarnOfDevices(IReadOnlyList<Message>? warnings) =>
+        warnings is null ? "" : $"\n{Warning}{string.Join(' ', warnings)}";
 
     /// <summary>The links, one per line, or why there are none.</summary>
     public static string Links(UserResponse user) =>

@@ -40,6 +40,7 @@ internal static class UsersV1
                 UserText.Describe(user, context.NowUnixMs)
                 + (user.Enabled ? UserAdministrationText.WarnOfRefusal(user) : "")
                 + ImpactText.Describe(user.Impact)
+                + UserText.WarnOfDevices(user.DeviceWarnings)
             )
             {
                 Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),

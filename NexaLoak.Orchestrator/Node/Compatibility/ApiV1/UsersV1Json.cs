@@ -68,7 +68,8 @@ internal sealed record V1ListQuery(
     bool? Descending = null,
     [property: Description("Number of users to skip. Without it and pageSize, the list is not paginated.")] int? Offset = null,
     [property: Description("The size of the page: 1 to 1000.")] int? PageSize = null,
-    [property: Description("Whether the text says when each user was last seen.")] bool? Seen = null
+    [property: Description("Whether the text says when each user was last seen.")] bool? Seen = null,
+    bool? LowOnData = null
 )
 {
     /// <summary>The request with the same meaning.</summary>
@@ -78,6 +79,7 @@ internal sealed record V1ListQuery(
             Online = Online,
             ExpiringDays = ExpiringDays,
             InactiveDays = InactiveDays,
+            LowOnData = LowOnData,
             Sort = Sort,
             Descending = Descending,
             Offset = Offset ?? (PageSize is null ? null : 0),

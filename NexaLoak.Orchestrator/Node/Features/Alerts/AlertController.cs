@@ -87,7 +87,15 @@ internal sealed class AlertController(
         KeyValuePair<string, Alert>[] over = [.. ended.Where(alert => !untold.Any(alarm => Follows(alarm, alert.Key)))];
         if (begun.Length == 0 && over.Length == 0)
         {
-            Health.Report(null);
+            if (DailySummary.Due(plan, fleet, now) is not { } sent)
+            {
+                Health.Report(null);
+            }
+            else if (await DeliverAsync(plan, ChatReports.Attention(fleet, now), lost).ConfigureAwait(false))
+            {
+                await proposer.ProposeAsync(sent, term, lost).ConfigureAwait(false);
+            }
+
             return;
         }
 
@@ -96,11 +104,8 @@ internal sealed class AlertController(
             .. begun.Select(alarm => alarm.Text),
             .. over.Select(alert => $"Resolved after {Words.Duration(now - alert.Value.SinceUnixMs)}: {alert.Value.Text}"),
         ];
-        Delivery delivery = await messenger.TellAsync(plan, string.Join('\n', lines), lost).ConfigureAwait(false);
-        Health.Report(delivery.IsDelivered ? null : new OperatorException($"No alert arrives. {string.Join(' ', delivery.Failures)}"));
-        if (!delivery.IsDelivered)
+        if (!await DeliverAsync(plan, string.Join('\n', lines), lost).ConfigureAwait(false))
         {
-            await Task.Delay(Pause, Time, lost).ConfigureAwait(false);
             return;
         }
 
@@ -113,6 +118,18 @@ internal sealed class AlertController(
         note.Open.AddRange(fleet.Alerts.Open.Except(over).Except(replaced).Concat(opened)
             .Select(alert => new AlertRecord { Key = alert.Key, Text = alert.Value.Text, SinceUnixMs = alert.Value.SinceUnixMs }));
         await proposer.ProposeAsync(new Command { NoteAlerts = note }, term, lost).ConfigureAwait(false);
+    }
+
+    private async Task<bool> DeliverAsync(AlertPlan plan, string text, CancellationToken lost)
+    {
+        Delivery delivery = await messenger.TellAsync(plan, text, lost).ConfigureAwait(false);
+        Health.Report(delivery.IsDelivered ? null : new OperatorException($"No alert arrives. {string.Join(' ', delivery.Failures)}"));
+        if (!delivery.IsDelivered)
+        {
+            await Task.Delay(Pause, Time, lost).ConfigureAwait(false);
+        }
+
+        return delivery.IsDelivered;
     }
 
     private bool Follows(Alarm alarm, string key) => _last.TryGetValue(key, out Alarm? earlier) && alarm.Continues(earlier);

@@ -1,4 +1,6 @@
+using System.Globalization;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Providers.Chats;
 
 namespace NexaLoak.Orchestrator.Features.Alerts;
@@ -7,6 +9,9 @@ namespace NexaLoak.Orchestrator.Features.Alerts;
 /// <param name="kinds">The kinds of chats that there are.</param>
 internal sealed class AlertDocument(IEnumerable<IChatReader> kinds)
 {
+    /// <summary>The key of the daily summary's time.</summary>
+    public const string SummaryKey = "dailySummary";
+
     private const int LongestAfterSeconds = 86_400;
 
     /// <summary>Reads it.</summary>
@@ -18,6 +23,7 @@ internal sealed class AlertDocument(IEnumerable<IChatReader> kinds)
         var after = TimeSpan.FromSeconds(root.Number("afterSeconds", 0, LongestAfterSeconds, fallback: 60));
         Uri[] webhooks = [.. root.Texts("webhooks").Select(address => ReadAddress(root, "webhooks", address))];
         Uri? ping = root.Text("ping", "").Trim() is { Length: > 0 } address ? ReadAddress(root, "ping", address) : null;
+        TimeOnly? summary = root.Text(SummaryKey, "").Trim() is { Length: > 0 } typed ? ReadTime(root, typed) : null;
         IChat[] chats = [.. kinds.Where(kind => root.Has(kind.Key)).Select(kind => ReadChat(root, kind))];
         foreach (IChatReader kind in kinds)
         {
@@ -25,8 +31,13 @@ internal sealed class AlertDocument(IEnumerable<IChatReader> kinds)
         }
 
         root.Close();
-        return new AlertPlan { After = after, Webhooks = webhooks, Ping = ping, Chats = chats };
+        return new AlertPlan { After = after, Webhooks = webhooks, Ping = ping, Chats = chats, DailySummary = summary };
     }
+
+    private static TimeOnly ReadTime(SettingsSection section, string text) =>
+        TimeOnly.TryParseExact(TypedText.Normalize(text), ["H:mm", "H.mm", "%H"], CultureInfo.InvariantCulture, default, out TimeOnly time)
+            ? time
+            : throw section.Error(SummaryKey, $"'{text}' is not a time of day. Write one in UTC, such as \"09:00\".");
 
     private static Uri ReadAddress(SettingsSection section, string key, string text) =>
         Uri.TryCreate(text, UriKind.Absolute, out Uri? address) && (address.Scheme == Uri.UriSchemeHttps || address.Scheme == Uri.UriSchemeHttp)

@@ -56,7 +56,7 @@ internal static class AlertOperations
         "setTelegramBot",
         "PUT /alert-config/telegram",
         Scopes.Admin,
-        "Set the bot's token, or add, change or remove one account.",
+        "Set the bot's token or daily summary, or add, change or remove one account.",
         SetTelegramAsync
     );
 
@@ -113,7 +113,7 @@ internal static class AlertOperations
 
     private static async Task<AlertConfigResponse> SetConfigAsync(ContentRequest request, RequestContext context)
     {
-        AlertPlan plan = OperatorException.Validate(() => context.Get<AlertDocument>().Read(request.Content));
+        AlertPlan plan = await ReadAsync(request.Content, context);
         await context.Get<IFleetSecrets>().SetAsync(SecretNames.Alerts, request.Content, context.Caller.Name, context.Cancellation);
         return ToResponse(plan);
     }
@@ -133,10 +133,29 @@ internal static class AlertOperations
             SetAccount(bot, request.AccountId, request.Scopes ?? ["read"], isNewBot: request.Token is not null);
         }
 
+        if (request.DailySummary?.Trim() is { } summary)
+        {
+            config.Remove(AlertDocument.SummaryKey);
+            summary.NullIfEmpty().IfGiven(value => config[AlertDocument.SummaryKey] = value);
+        }
+
         string text = config.ToJsonString();
-        AlertPlan plan = OperatorException.Validate(() => context.Get<AlertDocument>().Read(text));
+        AlertPlan plan = await ReadAsync(text, context);
         await context.Get<IFleetSecrets>().ReplaceAsync(basis, SecretNames.Alerts, text, context.Caller.Name, context.Cancellation);
         return ToResponse(plan);
+    }
+
+    private static async Task<AlertPlan> ReadAsync(string text, RequestContext context)
+    {
+        AlertPlan plan = OperatorException.Validate(() => context.Get<AlertDocument>().Read(text));
+
+        // An earlier version would refuse the whole config, and send no alerts.
+        if (plan.DailySummary is not null)
+        {
+            await context.Get<FleetRequests>().WaitForVersionAsync(6, context.Cancellation);
+        }
+
+        return plan;
     }
 
     private static void SetAccount(JsonNode bot, string typed, IReadOnlyList<string> scopes, bool isNewBot)
@@ -221,7 +240,8 @@ internal static class AlertOperations
                     .Chats.Where(chat => chat.Kind == "telegram")
                     .SelectMany(chat => chat.People.OrderBy(person => person.Key, StringComparer.Ordinal))
                     .Select(person => new ChatAccount(person.Key, ScopeWords.Of(person.Value))),
-            ]
+            ],
+            plan.DailySummary?.ToString("HH:mm", CultureInfo.InvariantCulture)
         );
 
     private static AlertMuteResponse ToMute(string server, long untilUnixMs, long nowUnixMs) =>

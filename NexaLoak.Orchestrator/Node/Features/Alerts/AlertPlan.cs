@@ -20,6 +20,9 @@ internal sealed record AlertPlan
     /// <summary>Chats that are told, and where people may talk to the fleet.</summary>
     public IReadOnlyList<IChat> Chats { get; init; } = [];
 
+    /// <summary>When, in UTC, the counts of users who need attention are sent; <c>null</c> for never.</summary>
+    public TimeOnly? DailySummary { get; init; }
+
     /// <summary>Whether anybody is told.</summary>
     public bool IsEmpty => Webhooks.Count == 0 && Chats.Count == 0;
 }

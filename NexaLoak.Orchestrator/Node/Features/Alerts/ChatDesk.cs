@@ -200,6 +200,11 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
 
     private string Tell(string verb)
     {
+        if (verb == "attention")
+        {
+            return ChatReports.Attention(state.View.Fleet, time.GetUtcNow().ToUnixTimeMilliseconds());
+        }
+
         FleetSummary summary = reader.Summarize();
         if (verb == "servers")
         {

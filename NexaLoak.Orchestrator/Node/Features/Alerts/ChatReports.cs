@@ -1,7 +1,9 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Alerts;
 
@@ -17,6 +19,19 @@ internal static class ChatReports
         return $"{Plural.Of(figures.Online, "user")} online\n24 hours: {ByteSize.Describe(figures.Day)}\n"
             + $"7 days: {ByteSize.Describe(figures.Week)}\n30 days: {ByteSize.Describe(figures.Month)}";
     }
+
+    /// <summary>How many users have lapsed or soon will, with the commands that list them. It names nobody.</summary>
+    public static string Attention(FleetData fleet, long nowUnixMs) =>
+        UserAttention.Describe(
+            UserAttention.Of(fleet, nowUnixMs),
+            "users state=expired",
+            "users state=quota_exceeded",
+            $"users state=active expiring={UserAttention.ExpiringDays}",
+            "users low=yes"
+        )
+            is [_, ..] lines
+            ? string.Join('\n', ["Users who need attention:", .. lines])
+            : "No user has lapsed, or is about to.";
 
     /// <summary>Raft's state, each server's response time and load, users, traffic, crashes and bans.</summary>
     public static string Metrics(NodeStatus status, FleetTraffic traffic, long nowUnixMs)

@@ -14,15 +14,20 @@ internal static class UserChatCommands
     private const string SettingsHelp = "[expires=30d quota=50GB reset=monthly devices=2 groups=a,b note=TEXT]";
 
     private static readonly string[] Settings = ["expires", "quota", "reset", "devices", "groups", "note"];
-    private static readonly string[] Filters = ["search", "state", "group", "online", "expiring", "inactive"];
+    private static readonly string[] Filters = ["search", "state", "group", "online", "expiring", "inactive", "low"];
 
     /// <summary>The commands, in the order of the help.</summary>
     public static ChatCommand[] All =>
         [
-            new("users", Scopes.Users, "[TEXT state=expired group=a online=yes expiring=7 inactive=30 sort=-usage page=2]: find users")
+            new(
+                "users",
+                Scopes.Users,
+                "[TEXT state=expired group=a online=yes low=yes expiring=7 inactive=30 sort=-usage page=2]: find users"
+            )
             {
                 Path = List,
             },
+            new("attention", Scopes.Users, "count the users who have lapsed, or soon will"),
             Read("user", "NAME: show a user with all links", name => Named("one", name)),
             Read("usage", "NAME: show a user's traffic by day", name => Named("usage", name)),
             Change("add", $"NAME [30d 50GB] {SettingsHelp}: add a user", Add) with
@@ -130,8 +135,8 @@ internal static class UserChatCommands
             "expiring" or "inactive" => Parameter($"{key}Days", $"{Number(key, value.TrimEnd('d'), 0)}"),
             "devices" => Parameter(key, $"{Number(key, value, 0)}"),
             "page" => Parameter("offset", $"{(Number(key, value, 1) - 1) * PageSize}"),
-            "online" or "all" => Parameter(
-                key,
+            "online" or "all" or "low" => Parameter(
+                key == "low" ? "lowOnData" : key,
                 value.ToLowerInvariant() switch
                 {
                     "yes" => "true",

@@ -15,7 +15,7 @@ internal sealed class SubscriptionsModule : IFeatureModule
     {
         node.OnEveryNode(services => services.AddSingleton<ServerWays>().AddSingleton<ServerAssignment>());
         node.OnVoters(services => services.AddSingleton<SubscriptionDesk>());
-        node.OnVoters(services => services.AddSingleton<PendingFetches>().AddController<FetchReporter>());
+        node.OnVoters(services => services.AddSingleton<PendingFetches>().AddSingleton<DeviceAdmission>().AddController<FetchReporter>());
         node.OnExitNodes(services => services.AddSingleton(new SubscriptionCache()).AddSingleton<ISubscriptions, ExitSubscriptions>());
         node.OnEveryNode(services =>
             services.AddController<AdminSiteController>().AddSingleton<IAdminSite>(all => all.GetRequiredService<AdminSiteController>())

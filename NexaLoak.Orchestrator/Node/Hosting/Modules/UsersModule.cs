@@ -13,7 +13,9 @@ internal sealed class UsersModule : IFeatureModule
     /// <inheritdoc/>
     public void AddServices(NodeBuilder node)
     {
-        node.OnEveryNode(services => services.AddSingleton<UserService>().AddSingleton<UserImport>().AddSingleton<ImportUploads>());
+        node.OnEveryNode(services =>
+            services.AddSingleton<UserService>().AddSingleton<DeviceLimitGaps>().AddSingleton<UserImport>().AddSingleton<ImportUploads>()
+        );
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
             node.OnEveryNode(
@@ -38,6 +40,7 @@ internal sealed class UsersModule : IFeatureModule
     public void MapVoterRoutes(IEndpointRouteBuilder routes)
     {
         routes.MapUsers();
+        routes.MapDevices();
         routes.MapUserTransfer();
     }
 }

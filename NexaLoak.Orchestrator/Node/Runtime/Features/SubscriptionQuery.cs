@@ -30,4 +30,7 @@ internal sealed record SubscriptionQuery(string Token)
 
     /// <summary>Whether the request came over IPv6, or through the tunnel, which hides how the app connects.</summary>
     public bool MayNeedIpv6 { get; init; }
+
+    /// <summary>The app's device.</summary>
+    public ClientDevice Device { get; init; } = ClientDevice.None;
 }

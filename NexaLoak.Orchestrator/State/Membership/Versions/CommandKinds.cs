@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -32,5 +33,5 @@ internal static class CommandKinds
     public static Transition Agree(FleetData fleet, AgreeOnKinds agreed) =>
         agreed.Kinds.Count is 0 or > FleetLimits.CommandKinds || agreed.Kinds.Any(kind => kind <= (uint)Command.KindOneofCase.AgreeOnKinds)
             ? Transition.Refused(fleet, "The list of command types is empty or too long, or contains a type that needs no activation.")
-            : Transition.Accepted(fleet with { AgreedKinds = fleet.AgreedKinds.Union(agreed.Kinds) });
+            : Transition.Accepted(HardwareIds.AfterAgreement(fleet, fleet with { AgreedKinds = fleet.AgreedKinds.Union(agreed.Kinds) }));
 }

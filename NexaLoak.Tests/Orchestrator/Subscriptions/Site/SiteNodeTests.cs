@@ -205,7 +205,7 @@ internal sealed class SiteNodeTests : VpnNodeTests
                 Headers = { { "Accept", "text/html" }, { "User-Agent", $"Mozilla/5.0 ({system})" } },
             };
             using HttpResponseMessage offer = await app.SendAsync(visit);
-            Assert.That(await offer.Content.ReadAsStringAsync(), Does.Match($"Recommended.*>{first}</a>"));
+            Assert.That(await offer.Content.ReadAsStringAsync(), Does.Contain($"Add to <bdi>{first}</bdi>"));
         }
     }
 

@@ -79,6 +79,7 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "getVpnRollout": return link("VPN", "#vpn");
     case "listTokens": return link(t("Settings"), "#settings", "tokens");
     case "setAlertConfig": return link(t("Alerts"), "#settings", "alerts");
+    case "setDevicePolicy": return link(t("Hardware IDs"), "#settings", "hardware-ids");
     case "updateBackupSchedule": return link(t("Backups"), "#settings", "backups");
     case "listBans": return link(t("Bans by network"), "#servers", "networks");
     case "listObservers": return link(t("Observers"), "#servers", "observers");

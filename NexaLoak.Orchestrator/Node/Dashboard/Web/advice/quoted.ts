@@ -38,6 +38,7 @@ const operations = new Map(Object.entries({
   "servers remove *": "removeServer",
   "status": "listServers",
   "upgrade finish": "finishUpgrade",
+  "users devices mode count": "setDevicePolicy",
   "users edit": "listUsers",
   "users list": "listUsers",
   "users show NAME": "getUser",

@@ -5,14 +5,15 @@ import { t } from "../texts/translate.js";
 import { configText } from "../ui/configText.js";
 import { openDialog, type Step } from "../ui/dialog.js";
 import { type Child, make } from "../ui/dom.js";
-import { numberField, secretField } from "../ui/fields.js";
+import { field, numberField, secretField } from "../ui/fields.js";
 import { ask } from "../ui/task.js";
 import { actions, button, card, facts, hint, isolated, loaded, note, paragraph, rows } from "../ui/widgets.js";
 import { scopeFields, scopesOf, scopesText } from "./scopes.js";
 
 const example = { webhooks: ["https://hooks.slack.com/services/…"], telegram: { token: "TOKEN", people: [{ id: 11111111, may: "read" }] } };
 
-const channelList = ({ channels }: AlertConfig) => facts([[t("Alerts go to"), channels.join(", ") || t("none")]]);
+const channelList = ({ channels, dailySummary }: AlertConfig) =>
+  facts([[t("Alerts go to"), channels.join(", ") || t("none")], [t("Daily summary"), dailySummary && isolated(`${dailySummary} UTC`)]]);
 
 export const alertsCard = () => card("alerts", t("Alerts"), button(t("Edit as text…"), editConfig),
   loaded(load("GET /alert-config", {}), config => [
@@ -20,7 +21,11 @@ export const alertsCard = () => card("alerts", t("Alerts"), button(t("Edit as te
     rows(config.telegramAccounts.map(accountRow)),
     actions(
       config.channels.includes("telegram")
-        ? [button(t("Add a Telegram account…"), () => setAccount()), button(t("Replace the bot token…"), replaceToken)]
+        ? [
+          button(t("Add a Telegram account…"), () => setAccount()),
+          button(t("Replace the bot token…"), replaceToken),
+          button(t("Daily summary…"), () => setSummary(config)),
+        ]
         : button(t("Connect Telegram…"), setUpTelegram),
       config.channels.length > 0 && button(t("Send a test"), () => openDialog(testStep(t("Alerts"))))),
   ]));
@@ -68,6 +73,18 @@ const replaceToken = () => ask({
   content: secretField(t("Bot token"), "token", { isStored: true }),
   isEditor: true,
   request: values => ({ token: values.text("token") }),
+});
+
+const setSummary = ({ dailySummary }: AlertConfig) => ask({
+  ...telegram,
+  title: t("Daily summary"),
+  content: [
+    paragraph(t("Once a day, the bot counts the users who have lapsed, or soon will.")),
+    field(t("Time in UTC"), "time", { value: dailySummary, hint: t("Such as 09:00. Leave it empty for no summary") }),
+  ],
+  isEditor: true,
+  request: values => ({ dailySummary: values.text("time") }),
+  done: undefined,
 });
 
 const setAccount = (account?: ChatAccount) => ask({

@@ -11,6 +11,8 @@ export const operationNames: Record<string, [action: string] | [topic: string, a
   exportUsers: [t("Exported users")],
   renameUser: [t("Users"), t("Rename")],
   rotateUserLinks: [t("Replace links")],
+  removeUserDevice: [t("Devices"), t("Remove")],
+  setDevicePolicy: [t("Hardware IDs"), t("Edit")],
   resetUserUsage: [t("Reset usage")],
 
   drainServer: [t("Drained a server")],

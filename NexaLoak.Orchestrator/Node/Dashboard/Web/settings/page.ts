@@ -5,6 +5,7 @@ import { alertsCard } from "./alerts.js";
 import { auditCard } from "./audit.js";
 import { backupsCard } from "./backups.js";
 import { brandingCard } from "./branding.js";
+import { devicePolicyCard } from "./devices.js";
 import { namesCard } from "./names.js";
 import { secretsCard } from "./secrets.js";
 import { accessCards } from "./tokens.js";
@@ -12,5 +13,7 @@ import { upgradeCard } from "./upgrade.js";
 
 export const settingsPage = (): Child => [
   pageHeader(t("Settings")),
-  columns([alertsCard(), backupsCard(), accessCards(), namesCard(), brandingCard(), upgradeCard()], [secretsCard(), auditCard()]),
+  columns(
+    [alertsCard(), backupsCard(), accessCards(), namesCard(), brandingCard(), devicePolicyCard(), upgradeCard()],
+    [secretsCard(), auditCard()]),
 ];

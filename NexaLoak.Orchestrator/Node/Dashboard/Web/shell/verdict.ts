@@ -20,8 +20,15 @@ const levels: Record<string, Level> = {
   "needs-you": { icon: "warning", color: "#e0362c", title: t("Needs you") },
 };
 
-/** What is wrong, what the fleet does about it, and what the operator must do. Good news takes one line, except on the overview. */
+/** Good news takes one line, except on the overview. On a phone, so does a warning, and it leads to the overview. */
 export function verdict(live: Fleet, isOverview: boolean): HTMLElement {
+  const section = fullVerdict(live, isOverview);
+  if (!isOverview) section.append(make("a", { href: "#overview", class: "more", "aria-label": t("Overview") }));
+  return section;
+}
+
+/** What is wrong, what the fleet does about it, and what the operator must do. */
+function fullVerdict(live: Fleet, isOverview: boolean): HTMLElement {
   if (connection === "lost") {
     return banner("unknown", t("This page is disconnected"), live.at, advice(
       t("Unknown: this data is out of date. {server} or your own connection may be down.", { server: live.servedBy }), elsewhere(live)));

@@ -10,6 +10,7 @@ import {
 } from "../ui/widgets.js";
 import { userActions } from "./actions.js";
 import { expiryText, stateBadge, usageText } from "./describe.js";
+import { devicesCard } from "./devices.js";
 import { linksCard } from "./links.js";
 
 /** One user's page. */
@@ -25,6 +26,7 @@ export function accountPage(name: string): Child {
         linksCard(user),
       ], [
         card("account", t("Account"), null, terms(user)),
+        user.maxDevices !== null && devicesCard(user),
         card("usage", t("Usage by day"), null, loaded(usage, dailyUsage)),
       ]),
     ]),

@@ -5,11 +5,11 @@ import { dropdown, field } from "../ui/fields.js";
 import { impactText } from "../ui/impact.js";
 import { go, userLink } from "../ui/route.js";
 import { ask } from "../ui/task.js";
-import { button, paragraph } from "../ui/widgets.js";
+import { actions, button, hint, paragraph } from "../ui/widgets.js";
 import { limitsText, resultText, usageText } from "./describe.js";
 import { editUser, extension, extensionFields, extensionRules, requireSameAccount } from "./editor.js";
 import { selectedNames } from "./filter.js";
-import { outcome, renewal, renewalFields, renewalRules, topUp, topUpFields, topUpRules } from "./renewal.js";
+import { outcome, renewal, renewalFields, renewalRules, topUp, topUpFields, topUpRules, usualDays } from "./renewal.js";
 
 /** The buttons of a user's page. */
 export const userActions = (user: User): Child => [
@@ -34,7 +34,19 @@ const about = (user: User, action: string, text: string, ...fields: Child[]) => 
   verify: () => requireSameAccount(user),
 });
 
-const renew = (user: User) => ask({
+/** Previews the usual term at once, so that the next tap renews. */
+export const renew = (user: User) => ask({
+  ...about(user, t("Renew"), renewalRules),
+  route: "POST /users/{name}/extend",
+  request: () => ({ name: user.name, by: `${usualDays(user)}d`, kind: "renewal" as const }),
+  preview: renewed => ({
+    confirm: t("Renew for {count:# day|# days}", { count: usualDays(user) }),
+    content: [outcome(renewed).content, hint(renewalRules), actions(button(t("Other terms…"), () => renewOnOtherTerms(user)))],
+  }),
+  done: resultText,
+});
+
+const renewOnOtherTerms = (user: User) => ask({
   ...about(user, t("Renew"), renewalRules, renewalFields(user)),
   route: "POST /users/{name}/extend",
   request: values => ({ name: user.name, ...renewal(values) }),

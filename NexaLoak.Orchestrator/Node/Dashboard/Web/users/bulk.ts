@@ -6,6 +6,7 @@ import { dropdown, numberField, type Values } from "../ui/fields.js";
 import { forceFor, impactText } from "../ui/impact.js";
 import { ask, type Preview } from "../ui/task.js";
 import { facts, isolated, paragraph } from "../ui/widgets.js";
+import { limitWarnings } from "./devices.js";
 import { changedSettings, extension, extensionFields, extensionRules, settingFields } from "./editor.js";
 import { currentFilter, selectedNames } from "./filter.js";
 import { renewal, renewalFields, renewalRules, topUp, topUpFields, topUpRules } from "./renewal.js";
@@ -83,7 +84,7 @@ function askToChange(title: string, target: Partial<Change>, content: Child): vo
   });
 }
 
-function preview({ action, changed, matched, names, impact }: BulkUsers, values: Values): Preview {
+function preview({ action, changed, matched, names, impact, deviceWarnings }: BulkUsers, values: Values): Preview {
   if (!changed) throw new Error(t("This would have no effect on {count:# user|# users}.", { count: matched }));
   const { verb, text, danger } = action === "shorten" ? shortening : kinds[kindOf(values)];
   const change = kinds[kindOf(values)].read?.(values) ?? {};
@@ -96,6 +97,7 @@ function preview({ action, changed, matched, names, impact }: BulkUsers, values:
     content: [
       paragraph(text),
       impactText(impact),
+      limitWarnings(deviceWarnings),
       facts([
         [t("Add"), typed(change.by)],
         [t("Expires"), typed(change.expiresText)],

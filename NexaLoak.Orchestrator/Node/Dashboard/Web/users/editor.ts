@@ -9,6 +9,7 @@ import { go, userLink } from "../ui/route.js";
 import { ask } from "../ui/task.js";
 import { details } from "../ui/widgets.js";
 import { exactExpiry } from "./describe.js";
+import { limitWarnings } from "./devices.js";
 
 const credentials = {
   uuid: "UUID",
@@ -79,8 +80,10 @@ export async function requireSameAccount({ name, createdAt, uuid }: User): Promi
   }
 }
 
-const savedText = (user: User) =>
-  user.state === "expired" ? t("Saved. The expiry date has passed, so the user cannot connect.") : t("Saved.");
+const savedText = ({ state, deviceWarnings }: User) =>
+  state === "expired" ? t("Saved. The expiry date has passed, so the user cannot connect.")
+    : deviceWarnings ? { title: t("Saved."), content: limitWarnings(deviceWarnings) }
+      : t("Saved.");
 
 export const addUser = () => ask({
   route: "POST /users",

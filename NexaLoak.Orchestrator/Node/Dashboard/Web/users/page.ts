@@ -9,7 +9,7 @@ import { actions, bar, button, cell, isolated, loaded, pageHeader, paragraph, ta
 import { changeUsers } from "./bulk.js";
 import { expiryText, lastDay, limitBytes, stateBadge, usageText, usedBytes } from "./describe.js";
 import { addUser } from "./editor.js";
-import { currentFilter, currentQuery, filterForm, offset, pageSize, selectedNames, turnTo } from "./filter.js";
+import { attentionButtons, currentFilter, currentQuery, filterForm, offset, pageSize, selectedNames, turnTo } from "./filter.js";
 import { rowButtons } from "./shortcuts.js";
 import { exportUsers, importUsers } from "./transfer.js";
 
@@ -17,7 +17,7 @@ import { exportUsers, importUsers } from "./transfer.js";
 export const usersPage = (): Child => [
   pageHeader(t("Users"),
     button(t("Import…"), importUsers), button(t("Export…"), exportUsers), button(t("Add a user…"), addUser, { class: "strong" })),
-  make("section", { id: "users", "aria-label": t("Users") }, filterForm(),
+  make("section", { id: "users", "aria-label": t("Users") }, attentionButtons(load("GET /user-attention", {}).value), filterForm(),
     loaded(load("GET /users", currentQuery(), { keepsPrevious: true }), list)),
 ];
 

@@ -11,8 +11,10 @@ export const renewalRules =
   t("A new period starts with the full quota. Time and data that are left are kept, unless the account has expired.");
 export const topUpRules = t("The data is added to the present period only. The quota stays as it is.");
 
+export const usualDays = (user?: User) => user?.resetDays ?? 30;
+
 export const renewalFields = (user?: User): Child => [
-  field(t("Time to add"), "time", { value: `${user?.resetDays ?? 30}d` }),
+  field(t("Time to add"), "time", { value: `${usualDays(user)}d` }),
   shortcuts("time", usualTerms),
   field(t("Quota"), "data", { placeholder: t("Unchanged"), hint: t("Such as 10GB or 500MB. A number means GB") }),
 ];

@@ -14,7 +14,7 @@ internal sealed class RemoteSubscriptions(VoterList voters, VoterConnections con
         var request = new SubscribeRequest
         {
             Token = query.Token, Agent = query.Agent, Accept = query.Accept, Host = query.Host, Form = query.Form, Network = query.Network, Country = query.Country,
-            Language = query.Language, MayNeedIpv6 = query.MayNeedIpv6,
+            Language = query.Language, MayNeedIpv6 = query.MayNeedIpv6, DeviceId = query.Device.Id, DeviceModel = query.Device.Model,
         };
         SubscribeReply reply = await _race.RunAsync(
             voters.Current.Select(voter => voter.Place),

@@ -24,6 +24,7 @@ internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState
         {
             Agent = request.Agent, Accept = request.Accept, Host = request.Host, Form = request.Form, Network = request.Network, Country = request.Country,
             Language = request.Language, MayNeedIpv6 = request.MayNeedIpv6,
+            Device = new ClientDevice(request.DeviceId, request.DeviceModel),
         };
         bool isStale = !raft.Status.IsReady;
         return await subscriptions.FindAsync(query, cancellationToken) is not { } found ? new SubscribeReply { IsStale = isStale } : new SubscribeReply

@@ -124,7 +124,7 @@ internal sealed class PanelUser
         if (devices > 0)
         {
             Record.Devices = Record.Devices > 0 ? Record.Devices : devices;
-            Notes.Add("devices are counted by IP address, not by hardware ID");
+            Notes.Add("hardware IDs are not imported: devices register again if 'nexaloak users devices mode' is count");
         }
     }
 

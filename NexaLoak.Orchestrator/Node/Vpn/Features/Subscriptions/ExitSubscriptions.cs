@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
@@ -33,7 +34,10 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
         // The network is not part of the key: a phone changes networks, and any order of the servers is better than none.
         SubscriptionFormat? form = SubscriptionForms.For(PanelUrls.For(query.Token, known, before)?.Apply(query) ?? query);
         string variant = form?.Form is SubscriptionForm.Page ? $"{query.Language}/{ClientSystem.Of(query.Agent)?.Name}" : "";
-        string key = $"{query.Token}/{form}/{variant}";
+
+        // One device's answer must not admit another. Only a voter knows whose token another panel has signed.
+        bool isPerDevice = known is null ? before.HardwareIdMode != HardwareIdMode.Off : HardwareIds.CountFor(before, known);
+        string key = $"{query.Token}/{form}/{variant}{(isPerDevice ? $"/{before.HardwareIdMode}/{query.Device.Id}" : "")}";
         string origin = $"{query.Host}/{query.Network}/{query.Country}/{query.MayNeedIpv6}";
         if (
             cache.Find(key) is { } entry

@@ -6,6 +6,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Replicates this voter's fetches in one command for each interval. The next one repeats a report that was lost.</summary>
 internal sealed class FetchReporter(
     PendingFetches fetches,
+    DeviceAdmission devices,
     FleetState state,
     FleetProposer proposer,
     TimeProvider time,
@@ -26,6 +27,11 @@ internal sealed class FetchReporter(
         if (fetches.NextReport(state.View.Fleet, Time) is { } report)
         {
             proposer.TryForward(new Command { ReportFetches = report });
+        }
+
+        if (devices.NextReport() is { } hardwareIds)
+        {
+            proposer.TryForward(new Command { ReportHardwareIds = hardwareIds });
         }
 
         return Task.CompletedTask;

@@ -24,7 +24,8 @@ internal sealed class ServerAssignment(FleetState state, FleetRequests requests,
     public static bool IsMeant(SubscriptionQuery query) => query.Form == Form || query.Form.StartsWith($"{Form}/", StringComparison.Ordinal);
 
     /// <summary>Answers.</summary>
-    public async Task<Subscription> FindAsync(FleetUser user, SubscriptionQuery query, CancellationToken cancellationToken)
+    public async Task<Subscription> FindAsync(
+        FleetUser user, SubscriptionQuery query, DeviceVerdict verdict, CancellationToken cancellationToken)
     {
         string country = CountryCodes.Of(query.Form[Form.Length..].Trim('/'));
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -33,6 +34,11 @@ internal sealed class ServerAssignment(FleetState state, FleetRequests requests,
             return Answer(
                 new JsonObject { ["error"] = "This account is not active. The subscription shows the reason." },
                 StatusCodes.Status403Forbidden);
+        }
+
+        if (verdict is not DeviceVerdict.Admitted)
+        {
+            return Answer(new JsonObject { ["error"] = Notices.ForDevice(verdict, query.Language) }, StatusCodes.Status403Forbidden);
         }
 
         if (country.Length == 0 && query.Form.Length > Form.Length + 1)

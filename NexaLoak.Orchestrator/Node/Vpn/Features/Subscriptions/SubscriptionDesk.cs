@@ -6,14 +6,12 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
-using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
-using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -22,7 +20,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Writes the subscriptions, on servers that vote: they know all servers, and which of them serve.</summary>
 internal sealed class SubscriptionDesk(
     FleetState state, ServerWays ways, ServerAssignment assignment, IFleetSecrets secrets, VpnSettings settings, VpnSite site,
-    NodeDescription self, PendingFetches fetches, TimeProvider time) : ISubscriptions
+    NodeDescription self, PendingFetches fetches, DeviceAdmission devices, TimeProvider time) : ISubscriptions
 {
     /// <summary>How often apps are asked to update. A ban or a crash comes without warning, and the header allows no less.</summary>
     public const int UpdateHours = 1;
@@ -47,14 +45,23 @@ internal sealed class SubscriptionDesk(
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
         FleetUser? user = fleet.Users.Find(query.Token, now)
             ?? PanelTokens.Find(fleet.Users, query.Token, secrets.Read, now);
-        return user is null ? null
-            : ServerAssignment.IsMeant(query) ? await assignment.FindAsync(user, query, cancellationToken).ConfigureAwait(false)
-            : SubscriptionForms.For(PanelUrls.For(query.Token, user, fleet)?.Apply(query) ?? query) is { } form
-                ? Write(Disclosure.ToSubscription(fleet, user.Number, user.IsServed(now)), user, query, form, now)
-            : null;
+        if (user is null)
+        {
+            return null;
+        }
+
+        SubscriptionFormat? format = SubscriptionForms.For(PanelUrls.For(query.Token, user, fleet)?.Apply(query) ?? query);
+        bool isAssignment = ServerAssignment.IsMeant(query);
+        bool listsServers = (isAssignment || format is { Form: not SubscriptionForm.Page })
+            && (user.IsServed(now) || LapsedAccounts.KeepsEntries(user, fleet.Traffic, now));
+        DeviceVerdict verdict = listsServers ? await devices.AdmitAsync(user, query, cancellationToken).ConfigureAwait(false) : default;
+        return isAssignment ? await assignment.FindAsync(user, query, verdict, cancellationToken).ConfigureAwait(false)
+            : format is null ? null
+            : Write(Disclosure.ToSubscription(fleet, user.Number, user.IsServed(now)), user, query, format, verdict, now);
     }
 
-    private Subscription Write(FleetData fleet, FleetUser user, SubscriptionQuery query, SubscriptionFormat format, long now)
+    private Subscription Write(
+        FleetData fleet, FleetUser user, SubscriptionQuery query, SubscriptionFormat format, DeviceVerdict verdict, long now)
     {
         SubscriptionForm form = format.Form;
         bool hasFailover = form is SubscriptionForm.Xray or SubscriptionForm.SingBox or SubscriptionForm.Clash;
@@ -75,13 +82,15 @@ internal sealed class SubscriptionDesk(
                 // A profile has a group for each location, and a group has only as many entries as failover needs.
                 .Select(entry => panel is { KeepsEntries: true } && !entry.IsByName ? entry with { Location = entry.Title } : entry),
         ];
-        bool hasAccess = user.IsServed(now) && all.Count > 0;
-        string WhyNot() => !user.IsServed(now) ? StateOf(user, fleet.Traffic, now)
+        bool isAdmitted = verdict is DeviceVerdict.Admitted;
+        bool hasAccess = isAdmitted && user.IsServed(now) && all.Count > 0;
+        string WhyNot() => !isAdmitted ? Notices.ForDevice(verdict, query.Language)
+            : !user.IsServed(now) ? Notices.ForAccount(user, fleet.Traffic, query.Language, now)
             : fleet.Containment.IsOn && order.Count == 0 ? Waiting
             : NoServer;
 
         // Outline fetches its key at every connection, and has no place for a notice beside it.
-        bool isLapsed = form is not SubscriptionForm.Outline && LapsedAccounts.KeepsEntries(user, fleet.Traffic, now);
+        bool isLapsed = isAdmitted && form is not SubscriptionForm.Outline && LapsedAccounts.KeepsEntries(user, fleet.Traffic, now);
         IReadOnlyList<ClientServer> servers = hasAccess ? all : [.. isLapsed ? all : [], NoticeEntry.Of(WhyNot())];
 
         // Where a name is blocked, another one that the fleet serves may not be.
@@ -97,6 +106,7 @@ internal sealed class SubscriptionDesk(
                 {
                     System = ClientSystem.Of(query.Agent),
                     RecommendedApp = fleet.Branding.App,
+                    ShowsServers = !HardwareIds.AreRequired(fleet, user),
                 },
                 query.Language)),
             SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),
@@ -145,12 +155,18 @@ internal sealed class SubscriptionDesk(
             headers["content-security-policy"] = UserPage.SecurityPolicy;
             headers["referrer-policy"] = "no-referrer";
         }
-        else
+        else if (isAdmitted)
         {
             fetches.Add(user.Number, query.Agent, now);
         }
+        else
+        {
+            // Apps that know Remnawave's headers show a message of their own.
+            headers["x-hwid-limit"] = "true";
+            headers[verdict is DeviceVerdict.IdMissing ? "x-hwid-not-supported" : "x-hwid-max-devices-reached"] = "true";
+        }
 
-        if ((isLapsed ? WhyNot() : news.LastOrDefault()) is { } latest)
+        if ((isLapsed || !isAdmitted ? WhyNot() : news.LastOrDefault()) is { } latest)
         {
             headers["announce"] = $"base64:{Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(latest, AnnouncementLength)))}";
         }
@@ -172,24 +188,6 @@ internal sealed class SubscriptionDesk(
         SubscriptionPort port = SubscriptionPort.Of(root, settings with { Run = VpnRun.Child }, site.Address.ToString());
         return _config = new ParsedConfig(fleet.Vpn.Text, port, DirectSites.In(root), FleetOptions.FailoverOf(root));
     }
-
-    private static string StateOf(FleetUser user, FleetTraffic traffic, long now)
-    {
-        string use = TrafficText.DescribeUse(user, traffic, now);
-        string time = TimeOf(user, now);
-        return user.IsServed(now)
-            ? string.Join("; ", ((string[])[time, use]).Where(text => text.Length > 0))
-            : user.IsUsedUp(now) && !user.IsOff && !user.IsExpired(now) ? $"This account has used up its quota: {use}" : time;
-    }
-
-    private static string TimeOf(FleetUser user, long now) => user.IsOff ? "This account is disabled"
-        : user.ExpiresUnixMs != 0
-            ? $"{(user.IsExpired(now) ? "This account expired on" : "Valid until")} {Words.Moment(user.ExpiresUnixMs)}"
-        : user.HoldMs != 0
-            ? string.Create(
-                CultureInfo.InvariantCulture,
-                $"Valid for {TimeSpan.FromMilliseconds(user.HoldMs).TotalDays:0.#} days from the first connection")
-        : "";
 
     private sealed record ParsedConfig(string Text, SubscriptionPort Port, DirectSites Direct, FailoverMode Failover);
 }

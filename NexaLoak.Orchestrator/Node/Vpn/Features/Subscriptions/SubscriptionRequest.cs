@@ -8,7 +8,8 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <param name="Queries">The possible readings of its path.</param>
 internal sealed record SubscriptionRequest(bool IsHead, IReadOnlyList<SubscriptionQuery> Queries)
 {
-    private const int MaxHeaderLength = 256;
+    /// <summary>The rest of a longer value is ignored.</summary>
+    public const int MaxHeaderLength = 256;
 
     /// <summary>It may become one.</summary>
     public static SubscriptionRequest Unfinished { get; } = new(false, []);
@@ -50,6 +51,7 @@ internal sealed record SubscriptionRequest(bool IsHead, IReadOnlyList<Subscripti
             Agent = Header(lines, "user-agent:"),
             Accept = Header(lines, "accept:"),
             Language = PageLanguage.Choose(target, Header(lines, "accept-language:")),
+            Device = ClientDevice.Read(name => Header(lines, $"{name}:")),
         };
         bool hasMore = sent.Length > end + EndOfHead.Length || Header(lines, "content-length:") is not ("" or "0") || Header(lines, "transfer-encoding:").Length > 0;
         return new SubscriptionRequest(method == "HEAD", [.. readings.Select(one => common with { Token = one.Token, Form = one.Form })])

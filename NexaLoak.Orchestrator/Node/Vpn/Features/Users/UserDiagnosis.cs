@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -22,6 +23,7 @@ internal static class UserDiagnosis
                 .Select(observer => observer.Network)
                 .Distinct(),
         ];
+        FleetUser? account = fleet.Users.Users.GetValueOrDefault(user.Name);
         bool isOutdated = !user.Online && user.LastFetchAt?.ToUnixTimeMilliseconds() < fleet.Vpn.SetUnixMs;
         Message?[] causes =
         [
@@ -37,11 +39,17 @@ internal static class UserDiagnosis
             : user.SubscriptionProblem is { } problem ? Message.Of("user_no_subscription", $"There is no subscription. {problem:reason}")
             : null,
             fleet.Published.IsEmpty && fleet.Names.Found.IsEmpty ? Message.Of("user_no_server", $"No server is in DNS.") : null,
-            fleet.Users.Users.GetValueOrDefault(user.Name) is { } known && ContainmentReview.IsWaiting(fleet, known.Number)
+            account is not null && ContainmentReview.IsWaiting(fleet, account.Number)
                 ? Message.Of("user_waits", $"The user waits for a private server.")
                 : null,
             user.RefusedDevices > 0
                 ? Message.Of("user_devices_refused", $"The device limit is reached. Refused devices: {user.RefusedDevices:count}.")
+                : null,
+            account is not null && nowUnixMs - HardwareIds.Of(fleet, account, nowUnixMs).RefusedUnixMs < TimeSpan.MillisecondsPerDay
+                ? Message.Of(
+                    "user_hardware_refused",
+                    $"A further device was refused the subscription. Remove an old one, or raise the limit."
+                )
                 : null,
             banned.Length > 0 ? Message.Of("user_servers_banned", $"Some networks block {Message.List(banned):servers}.") : null,
             blocking.Length > 0

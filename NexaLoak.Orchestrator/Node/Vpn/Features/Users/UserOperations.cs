@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -18,6 +19,15 @@ internal static class UserOperations
         Scopes.Users,
         "Search, filter and sort users.",
         UserQueries.List
+    );
+
+    public static readonly ApiOperation<EmptyRequest, UserAttentionResponse> Attention = new(
+        Json,
+        "getUserAttention",
+        "GET /user-attention",
+        Scopes.Users,
+        "Count the users who have lapsed, or soon will.",
+        (_, context) => UserAttention.Of(context.Fleet, context.NowUnixMs)
     );
 
     public static readonly ApiOperation<NameRequest, UserResponse> Get = new(
@@ -133,7 +143,7 @@ internal static class UserOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapUsers(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(List, Get, Create, Update, Rename, Extend, Usage, GetQrCode, Bulk, Renew, ResetUsage, Delete);
+        routes.MapOperations(List, Attention, Get, Create, Update, Rename, Extend, Usage, GetQrCode, Bulk, Renew, ResetUsage, Delete);
 
     private static ApiOperation<TRequest, UserResponse> Change<TRequest>(
         string id,

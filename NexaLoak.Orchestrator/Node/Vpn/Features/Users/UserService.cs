@@ -24,6 +24,7 @@ internal sealed class UserService(
     VpnSite site,
     NodeDescription self,
     ImpactCheck check,
+    DeviceLimitGaps gaps,
     TimeProvider time
 )
 {
@@ -129,7 +130,7 @@ internal sealed class UserService(
             },
             cancellationToken
         );
-        return Get(request.Name);
+        return Get(request.Name) with { DeviceWarnings = gaps.For(request.MaxDevices, requests.Fleet) };
     }
 
     /// <summary>Changes the given fields.</summary>
@@ -149,7 +150,11 @@ internal sealed class UserService(
         AccessImpact? impact = affectsLinks
             ? check.Require(requests.Fleet, [UserChanges.Apply(user, change, NowUnixMs)], request.Force)
             : null;
-        return await ChangeAsync(request.Name, change, cancellationToken) with { Impact = impact };
+        return await ChangeAsync(request.Name, change, cancellationToken) with
+        {
+            Impact = impact,
+            DeviceWarnings = gaps.For(request.MaxDevices, requests.Fleet),
+        };
     }
 
     /// <summary>Changes the name. The links, the usage and open connections stay.</summary>

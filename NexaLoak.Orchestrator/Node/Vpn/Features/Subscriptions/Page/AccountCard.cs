@@ -16,8 +16,8 @@ internal static class AccountCard
         (FleetUser user, long now) = (page.User, page.NowUnixMs);
         (string state, string advice) =
             user.IsOff ? (text.Disabled, $"<p>{text.DisabledAdvice} {text.ThenUpdate}</p>")
-            : user.IsExpired(now) ? (text.Expired, $"<p>{text.RenewAdvice} {text.ThenUpdate}</p>")
-            : user.IsUsedUp(now) ? (text.OverQuota, $"<p>{text.QuotaAdvice} {text.ThenUpdate}</p>")
+            : user.IsExpired(now) ? (text.Expired, $"<p>{text.RenewAdvice} {text.ThenConnect}</p>")
+            : user.IsUsedUp(now) ? (text.OverQuota, $"<p>{text.QuotaAdvice} {text.ThenConnect}</p>")
             : page.Servers.Count == 0 ? (text.NoServers, $"<p>{text.NoServersAdvice} {text.ThenUpdate}</p>")
             : user.HoldMs > 0 ? (text.OnHold, $"<p>{text.HoldAdvice}</p>")
             : (text.Active, "");
@@ -57,6 +57,13 @@ internal static class AccountCard
         {
             yield return (text.Reset, Time(reset));
         }
+
+        if (user.Devices > 0)
+        {
+            yield return (text.Devices, user.Devices.ToString(CultureInfo.InvariantCulture));
+        }
+
+        yield return (text.Reference, $"<bdi class=\"reference\">{page.Reference}</bdi>");
     }
 
     private static string Size(ulong bytes) => $"<bdi>{ByteSize.Describe(bytes)}</bdi>";

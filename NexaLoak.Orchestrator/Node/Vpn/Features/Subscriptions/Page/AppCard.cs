@@ -3,7 +3,7 @@ using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
 
-/// <summary>Writes the part of the page that offers the apps which can connect, and recommends one.</summary>
+/// <summary>Writes the part of the page with three steps for the recommended app, and the other apps that can connect.</summary>
 internal static class AppCard
 {
     /// <summary>The ID of the card with the subscription URL.</summary>
@@ -12,24 +12,40 @@ internal static class AppCard
     /// <summary>The card as HTML.</summary>
     public static string Of(PageContent page, PageText text)
     {
-        IEnumerable<ClientApp> usable = ClientApps.For(page.System, page.Servers);
-        string[] apps = [.. usable.OrderByDescending(app => app.Name == page.RecommendedApp).Select(app => Offer(app, page, text))];
-        string heading = page.System is null ? text.Recommended : $"{text.Recommended} <bdi>({page.System.Name})</bdi>";
-        string others = apps.Length > 1 ? $"<details><summary>{text.OtherApps}</summary>{string.Concat(apps[1..])}</details>" : "";
-        string content = apps.Length == 0 ? $"<p>{text.NoApps}</p>" : $"<p>{text.AppAdvice}</p><h3>{heading}</h3>{apps[0]}{others}";
-        return $"""<section class="card"><h2>{text.OpenInApp}</h2>{content}</section>""";
+        ClientApp[] apps = [.. ClientApps.For(page.System, page.Servers).OrderByDescending(app => app.Name == page.RecommendedApp)];
+        string alternatives = string.Concat(apps.Skip(1).Select(app => Alternative(app, page, text)));
+        string others = apps.Length > 1 ? $"<details><summary>{text.OtherApps}</summary>{alternatives}</details>" : "";
+        string content = apps.Length == 0 ? $"<p>{text.NoApps}</p>" : Steps(apps[0], page, text) + others;
+        return $"""<section class="card"><h2>{text.SetUp}</h2>{content}</section>""";
     }
 
-    private static string Offer(ClientApp app, PageContent page, PageText text)
+    private static string Steps(ClientApp app, PageContent page, PageText text)
+    {
+        string name = page.System is null ? app.Name : $"{app.Name} ({page.System.Name})";
+        return $"""
+            <ol class="steps"><li><h3>{text.Install}: <bdi>{name}</bdi></h3><span>{Downloads(app, page.System, text)}</span></li>
+            <li><h3>{text.AddSubscription}</h3>{PasteAdvice(app, text)}
+            {Button(app, page, app.Import is null ? text.Subscription : $"{text.AddTo} <bdi>{app.Name}</bdi>")}</li>
+            <li><h3>{text.Connect}</h3><p>{text.ConnectAdvice}</p>{Paragraph(app.UpdateAdvice?.Invoke(text))}</li></ol>
+            """;
+    }
+
+    private static string Alternative(ClientApp app, PageContent page, PageText text) =>
+        $"""
+            <div class="app">{Button(app, page, app.Name)}
+            <span>{Downloads(app, page.System, text)}</span>{PasteAdvice(app, text)}{Paragraph(app.UpdateAdvice?.Invoke(text))}</div>
+            """;
+
+    private static string Button(ClientApp app, PageContent page, string label)
     {
         string href = WebUtility.HtmlEncode(app.Import?.Invoke(page.Url, Uri.EscapeDataString(page.Title)) ?? $"#{LinkId}");
         string platforms = string.Join(' ', app.Downloads.Select(download => download.System.Name));
-        string?[] advice = [app.Import is null ? text.PasteAdvice : null, app.UpdateAdvice?.Invoke(text)];
-        return $"""
-            <div class="app"><a class="button" data-platforms="{platforms}" href="{href}">{app.Name}</a>
-            <span>{Downloads(app, page.System, text)}</span>{string.Concat(advice.OfType<string>().Select(one => $"<p>{one}</p>"))}</div>
-            """;
+        return $"""<a class="button" data-app="{app.Name}" data-platforms="{platforms}" href="{href}">{label}</a>""";
     }
+
+    private static string PasteAdvice(ClientApp app, PageText text) => Paragraph(app.Import is null ? text.PasteAdvice : null);
+
+    private static string Paragraph(string? html) => html is null ? "" : $"<p>{html}</p>";
 
     private static string Downloads(ClientApp app, ClientSystem? system, PageText text) =>
         system is null

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
@@ -29,6 +30,12 @@ internal sealed record PageContent(
 
     /// <summary>The app that the operator recommends; empty for the default.</summary>
     public string RecommendedApp { get; init; } = "";
+
+    /// <summary>Whether the page lists the single links, which need no hardware ID.</summary>
+    public bool ShowsServers { get; init; } = true;
+
+    /// <summary>What the user can quote to support. The search for users finds it, and it is too short to connect with.</summary>
+    public string Reference => User.Id[..UserSearch.MinUuidPrefix];
 
     /// <summary>Whether the account works, and has a server.</summary>
     public bool HasAccess => User.IsServed(NowUnixMs) && Servers.Count > 0;

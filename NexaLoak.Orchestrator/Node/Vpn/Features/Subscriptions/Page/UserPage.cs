@@ -47,10 +47,9 @@ internal static class UserPage
             <section class="card" id="{AppCard.LinkId}"><h2>{text.Subscription}</h2>
             {Copyable(page.Url, text)}<p>{text.KeepSecret}</p></section>
             {Collapsed(text.QrCode, QrSvg.Of(page.Url, text.QrCode))}
-            {Collapsed(text.Servers, string.Concat(page.Servers.Select(server => Server(server, text))))}
+            {(page.ShowsServers ? Collapsed(text.Servers, string.Concat(page.Servers.Select(server => Server(server, text)))) : "")}
             """;
 
-    // Support can find the account by its link.
     private static string LinkOnly(PageContent page, PageText text) =>
         Collapsed(text.Subscription, Copyable(page.Url, text) + QrSvg.Of(page.Url, text.QrCode));
 

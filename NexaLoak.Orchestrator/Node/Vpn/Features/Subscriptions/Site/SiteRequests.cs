@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 
@@ -11,7 +12,7 @@ internal sealed partial class SiteRequests(SiteSettings settings, AdminProxy adm
     private const int MaxLookups = 1_024;
     private const int MaxDecoyConnections = 256;
 
-    private static readonly string[] LookupHeaders = ["Host", "User-Agent", "Accept", "Accept-Language"];
+    private static readonly string[] LookupHeaders = ["Host", "User-Agent", "Accept", "Accept-Language", .. ClientDevice.Headers];
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
@@ -111,7 +112,13 @@ internal sealed partial class SiteRequests(SiteSettings settings, AdminProxy adm
         }
 
         using var request = new HttpRequestMessage(HttpMethod.Parse(context.Request.Method), Node + target);
-        Array.ForEach(LookupHeaders, name => request.Headers.TryAddWithoutValidation(name, context.Request.Headers[name].ToString()));
+        foreach (string name in LookupHeaders.Where(context.Request.Headers.ContainsKey))
+        {
+            // One oversized header must not make the request too long for the node.
+            string value = FleetRules.ToText(context.Request.Headers[name].ToString(), SubscriptionRequest.MaxHeaderLength);
+            request.Headers.TryAddWithoutValidation(name, value);
+        }
+
         request.Headers.TryAddWithoutValidation("X-Forwarded-For", context.Connection.RemoteIpAddress!.ToString());
         using HttpResponseMessage response = await _gate.SendAsync(request, cancellationToken);
 

@@ -57,6 +57,7 @@ internal static class BulkChanges
             Action = change.AddMs < 0 ? "shorten" : request.Kind ?? request.Action,
             Impact = impact,
             Notice = request.Action is "delete" or "disable" ? UnmanagedAccess.WarnOf(fleet, changed) : null,
+            DeviceWarnings = context.Get<DeviceLimitGaps>().For(request.MaxDevices, fleet),
         };
     }
 
@@ -118,6 +119,7 @@ internal static class BulkChanges
             Online = request.Online,
             ExpiringDays = request.ExpiringDays,
             InactiveDays = request.InactiveDays,
+            LowOnData = request.LowOnData,
         };
         UserFilter filter = UserQueries.Filter(conditions, fleet, context);
         Require(

@@ -37,6 +37,7 @@ internal sealed class UserFilter
         }
 
         request.Online.IfGiven(online => _conditions.Add(user => TrafficOf(user).IsOnline(nowUnixMs) == online));
+        request.LowOnData.IfGiven(low => _conditions.Add(user => UserAttention.IsLowOnData(user, fleet.Traffic, nowUnixMs) == low));
         if (request.Search is { } text && UserNames.Fold(text).Length > 0)
         {
             _conditions.Add(new UserSearch(text, FindOwners).Matches);

@@ -8,8 +8,8 @@ namespace NexaLoak.Orchestrator.Features.Users.Administration;
 /// <summary>Matches users against one search text. Only a Shadowsocks 2022 link allocates per user. Not thread-safe.</summary>
 internal sealed class UserSearch
 {
-    // Shorter words would match the UUIDs of unrelated users.
-    private const int MinUuidPrefix = 8;
+    /// <summary>Shorter words would match the UUIDs of unrelated users.</summary>
+    public const int MinUuidPrefix = 8;
 
     private readonly string _folded;
     private readonly bool _isUuidPrefix;
