@@ -52,6 +52,7 @@ export const users = {
   "Change {count} selected": ["Изменить выбранных ({count})", "تغییر {count} کاربر انتخاب‌شده", "修改选中的 {count} 个"],
   "Changed {count:# user|# users}.": ["Изменено пользователей: {count}.", "{count} کاربر تغییر کرد.", "已修改 {count} 个用户。"],
   "Choose the last day": ["Выбрать последний день", "انتخاب آخرین روز", "选择最后一天"],
+  "Connected devices": ["Подключено устройств", "دستگاه‌های متصل", "已连接设备"],
   "Copy subscription": ["Копировать подписку", "کپی اشتراک", "复制订阅"],
   "Data to add": ["Добавить трафик", "افزودن حجم", "增加流量"],
   "Day (UTC)": ["День (UTC)", "روز (UTC)", "日期（UTC）"],
@@ -77,6 +78,7 @@ export const users = {
   "over the limit": ["сверх лимита", "بیش از سقف", "超出上限"],
   "Renew": ["Новый период", "شارژ مجدد", "续费"],
   "Renew for {count:# day|# days}": ["Продлить на {count:# день|# дня|# дней}", "تمدید برای {count} روز", "续费 {count} 天"],
+  "The account will then be as follows.": ["Подписка станет такой.", "حساب پس از آن چنین خواهد بود.", "操作后账户如下。"],
   "The data is added to the present period only. The quota stays as it is.": [
     "Трафик добавляется только на текущий период. Лимит не меняется.",
     "این حجم فقط به دورهٔ جاری اضافه می‌شود. حجم طرح تغییر نمی‌کند.",

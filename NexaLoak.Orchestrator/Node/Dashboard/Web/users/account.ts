@@ -23,10 +23,10 @@ export function accountPage(name: string): Child {
       actions(userActions(user)),
       columns([
         card("diagnosis", t("Can this user connect?"), null, answer(user), activity(user)),
+        user.maxDevices !== null && devicesCard(user),
         linksCard(user),
       ], [
         card("account", t("Account"), null, terms(user)),
-        user.maxDevices !== null && devicesCard(user),
         card("usage", t("Usage by day"), null, loaded(usage, dailyUsage)),
       ]),
     ]),
@@ -40,7 +40,7 @@ const answer = ({ connectionProblems }: User): Child => connectionProblems?.leng
 const activity = (user: User) => facts([
   [t("Last seen"), [ago(user.lastSeenAt), user.lastSeenAt && note(utcTime(user.lastSeenAt))]],
   [t("Subscription updated"), [ago(user.lastFetchAt), user.lastFetchApp && note(isolated(user.lastFetchApp))]],
-  [t("Devices"), user.maxDevices ? [
+  [t("Connected devices"), user.maxDevices ? [
     t("{used} of {limit}", { used: user.connectedDevices ?? 0, limit: user.maxDevices }),
     user.refusedDevices > 0 && note(t("{count} more refused", { count: user.refusedDevices })),
   ] : null],

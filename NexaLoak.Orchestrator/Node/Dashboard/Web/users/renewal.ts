@@ -3,7 +3,7 @@ import { t } from "../texts/translate.js";
 import type { Child } from "../ui/dom.js";
 import { field, shortcuts, type Values } from "../ui/fields.js";
 import { bytes } from "../ui/format.js";
-import { facts } from "../ui/widgets.js";
+import { facts, paragraph } from "../ui/widgets.js";
 import { expiryText, stateBadge, usageText } from "./describe.js";
 import { extension, usualTerms } from "./editor.js";
 
@@ -27,10 +27,10 @@ export const topUp = (values: Values) => ({ ...extension(values), kind: "top_up"
 
 /** The account as a purchase would leave it. */
 export const outcome = (user: User) => ({
-  content: facts([
+  content: [paragraph(t("The account will then be as follows.")), facts([
     [t("State"), stateBadge(user)],
     [t("Expires"), expiryText(user)],
     [t("Used"), usageText(user)],
     [t("Quota"), user.quotaBytes ? bytes(user.quotaBytes) : t("unlimited")],
-  ]),
+  ])],
 });
