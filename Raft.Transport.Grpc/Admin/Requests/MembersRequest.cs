@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Http;
 using Raft.Core.Membership;
 
 namespace Raft.Transport.Grpc.Admin.Requests;
@@ -16,14 +17,19 @@ internal sealed record MembersRequest(MembersRequest.Member?[]? Add, ulong[]? Re
 
     /// <param name="current">The members now.</param>
     /// <param name="peers">The configured addresses, which apply to a new member without one.</param>
-    /// <exception cref="AdminException">The request is incomplete.</exception>
+    /// <exception cref="AdminException">The request is incomplete, or adds a member at another address.</exception>
     public ConfigurationChange ToChange(ClusterConfiguration current, IReadOnlyDictionary<string, string> peers)
     {
         ConfigurationChange change = ConfigurationChange.Empty;
         foreach (Member? member in Add ?? [])
         {
             NodeId id = ToId(member?.Id ?? 0);
-            string? address = AddressOf(member!) ?? (current.Contains(id) ? null : ConfiguredAddress(id, peers));
+            string? address = current.Contains(id) ? null : AddressOf(member!) ?? ConfiguredAddress(id, peers);
+            if (current.Contains(id) && AddressOf(member!) is { } requested)
+            {
+                RequireSameAddress(id, current.Addresses.GetValueOrDefault(id) ?? peers.GetValueOrDefault(id.ToString()), requested);
+            }
+
             change = member!.Role switch
             {
                 null or "voter" => change.AddVoter(id, address),
@@ -44,6 +50,26 @@ internal sealed record MembersRequest(MembersRequest.Member?[]? Add, ulong[]? Re
 
         change = (Remove ?? []).Aggregate(change, static (before, id) => before.Remove(ToId(id)));
         return change.Operations.Count > 0 ? change : throw Invalid("The request names no node in add, remove or move");
+    }
+
+    /// <summary>A mistyped ID would otherwise cut a working member off.</summary>
+    private static void RequireSameAddress(NodeId id, string? known, string requested)
+    {
+        if (
+            known != requested
+            && !(
+                Uri.TryCreate(known, UriKind.Absolute, out Uri? address)
+                && Uri.TryCreate(requested, UriKind.Absolute, out Uri? other)
+                && address == other
+            )
+        )
+        {
+            throw new AdminException(
+                StatusCodes.Status409Conflict,
+                $"Node {id} is a member already, {(known is null ? "without an address" : $"at {known}")}. "
+                    + $"To change its address to {requested}, use move. To add another node, give it an unused ID."
+            );
+        }
     }
 
     private static string? AddressOf(Member member) => string.IsNullOrEmpty(member.Address) ? null : member.Address;

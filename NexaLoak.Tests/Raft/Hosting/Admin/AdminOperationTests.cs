@@ -112,6 +112,46 @@ internal sealed class AdminOperationTests
     }
 
     [Test]
+    public async Task An_addition_does_not_move_a_member([Values("voter", "learner")] string role)
+    {
+        await using var nodes = new AdminNodes(3);
+        await nodes.FoundAsync();
+        int member = nodes.Follower;
+        int index = Number(await AddAsync(200, nodes.AddressOf(member), role), "configurationIndex");
+
+        foreach (string next in (string[])["voter", "learner"])
+        {
+            JsonElement refusal = await AddAsync(409, $"https://{LoopbackPort.Reserve()}", next);
+            Assert.That(refusal.GetProperty("error").GetString(), Does.Contain(nodes.AddressOf(member)).And.Contain("use move"));
+        }
+
+        Assert.That(Number(await AddAsync(200, nodes.AddressOf(member), role), "configurationIndex"), Is.EqualTo(index));
+        Assert.That(Number(await AddAsync(200, $"{nodes.AddressOf(member)}/", role), "configurationIndex"), Is.EqualTo(index));
+
+        Task<JsonElement> AddAsync(int status, string address, string role) =>
+            nodes.ExpectAsync(
+                status,
+                1,
+                "PATCH",
+                "/raft/members",
+                JsonSerializer.Serialize(
+                    new
+                    {
+                        add = new[]
+                        {
+                            new
+                            {
+                                id = member,
+                                address,
+                                role,
+                            },
+                        },
+                    }
+                )
+            );
+    }
+
+    [Test]
     public async Task Groups_are_activated_together_and_a_new_one_follows_the_others()
     {
         var disks = new Dictionary<ulong, MemoryGroupStorage>();
