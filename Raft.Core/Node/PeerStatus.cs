@@ -11,6 +11,12 @@ namespace Raft.Core.Node;
 /// <param name="SinceContact">Time since its last message in this node's current term of leadership; <c>null</c> when there was none.</param>
 public sealed record PeerStatus(NodeId Id, ulong Match, ulong Next, ProgressState State, TimeSpan? SinceContact)
 {
+    /// <summary>
+    /// Time since it last responded to this leader in the current term; <c>null</c> if it has not. A member that receives nothing still
+    /// asks for votes, which resets only <see cref="SinceContact"/>.
+    /// </summary>
+    public TimeSpan? SinceResponse { get; init; } = SinceContact;
+
     /// <summary>How far its state machine had come when it answered last; <c>null</c> when it does not say.</summary>
     public ulong? Applied { get; init; }
 

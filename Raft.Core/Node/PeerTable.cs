@@ -16,13 +16,14 @@ internal sealed class PeerTable(TimeProvider time)
     /// <summary>Takes over what the core knows; nothing where it does not lead.</summary>
     /// <param name="core">The core.</param>
     /// <param name="contacts">When each member was heard of last.</param>
-    public void Update(RaftCore core, Dictionary<NodeId, long> contacts)
+    /// <param name="responses">When each member last responded to this leader.</param>
+    public void Update(RaftCore core, Dictionary<NodeId, long> contacts, Dictionary<NodeId, long> responses)
     {
         lock (_gate)
         {
             _rows.Clear();
             core.VisitProgress(
-                (_rows, core, contacts),
+                (_rows, core, contacts, responses),
                 static (state, id, match, next, progress)
                     => state._rows.Add(new Row(
                         id,
@@ -30,6 +31,7 @@ internal sealed class PeerTable(TimeProvider time)
                         next,
                         progress,
                         state.contacts.TryGetValue(id, out long at) ? at : null,
+                        state.responses.TryGetValue(id, out long respondedAt) ? respondedAt : null,
                         state.core.AppliedBy(id),
                         state.core.PriorityOf(id))));
         }
@@ -46,10 +48,11 @@ internal sealed class PeerTable(TimeProvider time)
     private PeerStatus StatusOf(Row row)
         => new(row.Id, row.Match, row.Next, row.State, row.ContactAt is { } at ? time.GetElapsedTime(at) : null)
         {
+            SinceResponse = row.ResponseAt is { } respondedAt ? time.GetElapsedTime(respondedAt) : null,
             Applied = row.Applied,
             Priority = row.Priority,
         };
 
     private readonly record struct Row(
-        NodeId Id, ulong Match, ulong Next, ProgressState State, long? ContactAt, ulong? Applied, int Priority);
+        NodeId Id, ulong Match, ulong Next, ProgressState State, long? ContactAt, long? ResponseAt, ulong? Applied, int Priority);
 }

@@ -85,7 +85,8 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                     : "Entries are not being committed. Check the members' disks, and the links and their MTU."),
             _ when SilentVoters(status, limits) is { Length: > 0 } voters => new(
                 RaftHealthState.Degraded,
-                $"Voters are not responding: {voters}. Restart or replace them. {status.LeaderWorkFailure}".TrimEnd()),
+                $"Voters are not responding: {voters}. Check their addresses and links, or restart or replace them."
+                    + $" {status.LeaderWorkFailure}".TrimEnd()),
             { LeaderWorkFailure: { } failure } => new(RaftHealthState.Degraded, failure),
             _ => new(RaftHealthState.Healthy, string.Empty),
         };
@@ -94,6 +95,6 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
     private static string SilentVoters(RaftStatus status, RaftHealthLimits limits) => string.Join(
         ", ",
         status.Peers
-            .Where(peer => status.Configuration.IsVoter(peer.Id) && (peer.SinceContact ?? status.LeadingFor) > limits.MaxLeaderSilence)
+            .Where(peer => status.Configuration.IsVoter(peer.Id) && (peer.SinceResponse ?? status.LeadingFor) > limits.MaxLeaderSilence)
             .Select(static peer => $"node {peer.Id}"));
 }

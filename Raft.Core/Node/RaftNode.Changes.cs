@@ -81,6 +81,7 @@ public sealed partial class RaftNode
         _leadership = now.Leads ? new CancellationTokenSource() : null;
         _leaderSince = now.Leads ? _time.GetTimestamp() : null;
         _contacts.Clear();
+        _responses.Clear();
 
         // Leadership may have been won and lost again in between, so what waits is judged by its term and not by the role that is seen before.
         _proposals.Abandon(

@@ -245,7 +245,7 @@ public sealed partial class RaftNode
             _core.AwaitedIndex = _core.LastLogId.Index;
         }
 
-        OnContact(message.From);
+        OnContact(message);
         _mailbox.LetTickWait(IsHeartbeatAmongGroups(message));
     }
 

@@ -7,6 +7,7 @@ namespace Raft.Core.Node;
 public sealed partial class RaftNode
 {
     private readonly Dictionary<NodeId, long> _contacts = [];
+    private readonly Dictionary<NodeId, long> _responses = [];
     private readonly PeerTable _peerTable;
     private long? _leaderSince;
     private long _leadingSince;
@@ -52,8 +53,9 @@ public sealed partial class RaftNode
         }
     }
 
-    private void OnContact(NodeId peer)
+    private void OnContact(in Message message)
     {
+        NodeId peer = message.From;
         if (!_core.Configuration.Contains(peer))
         {
             return;
@@ -61,6 +63,12 @@ public sealed partial class RaftNode
 
         long now = _time.GetTimestamp();
         _contacts[peer] = now;
+        if (message.Term == _core.Term
+            && message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse or MessageType.SnapshotResponse)
+        {
+            _responses[peer] = now;
+        }
+
         NoticeReachable(peer);
         if (peer == _core.Leader)
         {
@@ -92,7 +100,7 @@ public sealed partial class RaftNode
             OnLeaderContact(_time.GetTimestamp());
         }
 
-        _peerTable.Update(_core, _contacts);
+        _peerTable.Update(_core, _contacts, _responses);
         if (_leaderSince is { } since)
         {
             // Before the view that says so. One that still says it afterwards finds the old time.

@@ -84,6 +84,7 @@ public sealed class RaftStatusJsonConverter : JsonConverter<RaftStatus>
             WriteOptional(writer, "applied", peer.Applied);
             writer.WriteString("state", CamelCase(peer.State.ToString()));
             WriteSeconds(writer, "sinceContactSeconds", peer.SinceContact);
+            WriteSeconds(writer, "sinceResponseSeconds", peer.SinceResponse);
             writer.WriteEndObject();
         }
 

@@ -146,7 +146,7 @@ internal sealed class LeaderOperations(AdminCluster cluster)
                 : "learner"
         );
         json.WriteBoolean("isLeader", member == status.Leader);
-        json.WriteBoolean("isResponding", isSelf || peer?.SinceContact <= new RaftHealthLimits().MaxLeaderSilence);
+        json.WriteBoolean("isResponding", isSelf || peer?.SinceResponse <= new RaftHealthLimits().MaxLeaderSilence);
         json.WriteNumber("lag", isSelf ? 0 : status.CommitIndex - Math.Min(peer?.Match ?? 0, status.CommitIndex));
         json.WriteEndObject();
     }

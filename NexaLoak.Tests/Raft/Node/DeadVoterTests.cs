@@ -2,6 +2,7 @@ using NexaLoak.Tests.Node.Durable;
 using NUnit.Framework;
 using Raft.Core.Membership;
 using Raft.Core.Node;
+using Raft.Jepsen.Simulation.Nodes;
 
 namespace NexaLoak.Tests.Node;
 
@@ -22,6 +23,22 @@ internal sealed class DeadVoterTests
         Assert.That(LeaderHealth(cluster).Reason, Does.Contain($": node {dead.Id}."));
 
         dead.Start();
+        cluster.Until(() => LeaderHealth(cluster).State == RaftHealthState.Healthy, "the leader is healthy");
+    }
+
+    [Test]
+    public void A_voter_that_only_asks_for_votes_is_not_responding()
+    {
+        using DurableCluster cluster = new DurableCluster(3).Start();
+        DurableHost deaf = cluster.Follower;
+        cluster.Network.Cut(cluster.Leader.Id, deaf.Id, 20 * NodeWorld.Second);
+
+        cluster.Pass(seconds: 15);
+        Assert.That(LeaderHealth(cluster).State, Is.EqualTo(RaftHealthState.Degraded));
+        Assert.That(LeaderHealth(cluster).Reason, Does.Contain($": node {deaf.Id}."));
+        PeerStatus peer = cluster.Leader.Node.Status.Peers.Single(peer => peer.Id == deaf.Id);
+        Assert.That(peer.SinceContact, Is.LessThan(TimeSpan.FromSeconds(5)), "any message is still a contact");
+
         cluster.Until(() => LeaderHealth(cluster).State == RaftHealthState.Healthy, "the leader is healthy");
     }
 

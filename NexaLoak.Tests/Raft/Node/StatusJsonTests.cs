@@ -36,8 +36,8 @@ internal sealed partial class StatusJsonTests
             text,
             Does.Contain(
                 """
-                "peers":[{"id":2,"match":8,"next":10,"applied":null,"state":"replicate","sinceContactSeconds":0.25}]
-                """
+                "peers":[{"id":2,"match":8,"next":10,"applied":null,"state":"replicate","sinceContactSeconds":0.25,
+                """ + "\"sinceResponseSeconds\":0.25}]"
             )
         );
         Assert.That(text, Does.Contain("\"storageId\":\"ffffffffffffffff\"").And.EndWith("\"failure\":\"The disk is gone.\"}"));

@@ -152,6 +152,30 @@ internal sealed class AdminOperationTests
     }
 
     [Test]
+    public async Task A_voter_that_was_moved_to_a_wrong_address_is_not_responding_until_it_is_moved_back()
+    {
+        await using var nodes = new AdminNodes(3);
+        nodes.Register = static raft =>
+            raft.UseStateMachine<Notes>().Services.Configure<RaftHostOptions>(static options => options.TickInterval /= 2);
+        await nodes.FoundAsync();
+        (int leader, int member) = (nodes.Leader, nodes.Follower);
+
+        await MoveAsync($"https://{LoopbackPort.Reserve()}");
+        await Eventually.HoldsAsync(async () => !await IsRespondingAsync(), "the member is not responding");
+        await MoveAsync(nodes.AddressOf(member));
+        await Eventually.HoldsAsync(IsRespondingAsync, "the member responds");
+
+        Task MoveAsync(string address) =>
+            nodes.ExpectAsync(200, leader, "PATCH", "/raft/members", $$"""{"move":[{"id":{{member}},"address":"{{address}}"}]}""");
+
+        async Task<bool> IsRespondingAsync() =>
+            (await nodes.ExpectAsync(200, leader, "GET", "/raft/members"))
+                .GetProperty("members")[member - 1]
+                .GetProperty("isResponding")
+                .GetBoolean();
+    }
+
+    [Test]
     public async Task Groups_are_activated_together_and_a_new_one_follows_the_others()
     {
         var disks = new Dictionary<ulong, MemoryGroupStorage>();
