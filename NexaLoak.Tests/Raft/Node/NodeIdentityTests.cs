@@ -197,9 +197,41 @@ internal sealed class NodeIdentityTests
 
         await Eventually.Holds(() => cluster[cluster.Ids[2]].Status.IdentityConflict is not null, "the survivor is refused");
         Assert.That(cluster[cluster.Ids[2]].Status.IdentityConflict, Does.Contain("This node has the original data"));
+        Assert.That(cluster[cluster.Ids[2]].Status.IdentityConflict, Does.Contain("copy both data directories"));
         await cluster.ProposeAsync("goes on");
         Assert.That(cluster[cluster.Ids[2]].Status.Role, Is.Not.EqualTo(Role.Leader));
         Assert.That(cluster.Machines[cluster.Ids[2]].Commands, Has.No.Member("second"));
+    }
+
+    [Test]
+    public async Task A_node_that_returns_on_its_old_directory_is_not_said_to_have_lost_data([Values] bool isRestored)
+    {
+        await using var cluster = new NodeCluster(3);
+        byte[] backup = await BackUpAsync(cluster);
+        await cluster.ProposeAsync("only in the old directories");
+        await StopAllAsync(cluster);
+        NodeId returning = cluster.Ids[2];
+        HangingStorage original = cluster.Storages[returning];
+        foreach (NodeId id in cluster.Ids)
+        {
+            cluster.StartOn(id, isRestored ? await RestoreAsync(backup, cluster) : new MemoryStorage());
+        }
+
+        await IdOfAsync(cluster);
+        await cluster.StopAsync(returning);
+        await cluster.ProposeAsync("only in the new directories");
+        cluster.Storages[returning] = original;
+        cluster.Start(returning);
+
+        await Eventually.Holds(
+            () => cluster.Nodes.All(node => node.Status.IdentityConflict is not null), "every node reports the conflict");
+        await Eventually.Holds(
+            () => !isRestored || cluster[returning].Status.IdentityConflict?.Contains("serves nothing", StringComparison.Ordinal) == true,
+            "the restored leader has reached the old node");
+        Assert.That(
+            cluster.Nodes.Select(node => node.Status.IdentityConflict),
+            Has.All.Contains("copy both data directories and decide which history to keep")
+                .And.None.Contains("lost its data").And.None.Contains("original"));
     }
 
     [Test]

@@ -6,12 +6,18 @@ namespace Raft.Core.Node.Identity;
 /// <param name="Peer">The peer.</param>
 /// <param name="Theirs">Its cluster.</param>
 /// <param name="Own">This node's cluster.</param>
-/// <param name="BootstrappedAgain">Which of the two is known to have lost its data and bootstrapped a new cluster; else none.</param>
+/// <param name="BootstrappedAgain">
+/// Which of the two began with a bootstrap, and has another storage than the other's cluster knew; else none. It may have lost its data,
+/// or be back on an older directory.
+/// </param>
 internal readonly record struct HistoryConflict(NodeId Peer, ClusterIdentity Theirs, ClusterIdentity Own, NodeId BootstrappedAgain)
 {
     private const string Rejoin = "with an empty data directory, as a joining node (Raft:Join) and without a backup";
 
-    /// <summary>The peer leads the cluster that this node belonged to before it lost its data.</summary>
+    /// <summary>The peer's cluster never had all its members, and this node's cluster knew the peer with another storage.</summary>
+    public bool IsPeerIncomplete { get; init; }
+
+    /// <summary>The peer leads a cluster that knew this node with another storage.</summary>
     public bool IsSuperseded => !BootstrappedAgain.IsNone && BootstrappedAgain != Peer;
 
     /// <summary>The conflict and its remedy.</summary>
@@ -27,18 +33,18 @@ internal readonly record struct HistoryConflict(NodeId Peer, ClusterIdentity The
     {
         get
         {
-            if (IsSuperseded)
+            if (IsPeerIncomplete)
             {
-                return "This node lost its data and bootstrapped a new cluster while the original one runs, so it serves nothing. Start it "
-                    + $"{Rejoin}. Commands that it acknowledged in between are in no other node.";
+                return "Unless that node is back on an older data directory, it lost its data and bootstrapped a new cluster. "
+                    + "This node has the original data: keep it. That node may have acknowledged commands since, so copy both data "
+                    + $"directories. Then start that node {Rejoin}. If most voters lost their data, stop them and run QuorumRecovery "
+                    + "(with groups, GroupRecovery) on this node.";
             }
 
-            return BootstrappedAgain == Peer
-                ? $"That node lost its data and bootstrapped a new cluster. This node has the original data: keep it. "
-                    + $"Start that node {Rejoin}. If most voters lost their data, stop them and run QuorumRecovery (with groups, "
-                    + "GroupRecovery) on this node."
-                : "Each may hold commands that the other lacks, so copy both data directories and decide which history to keep. "
-                    + $"Start the nodes of the other history {Rejoin}.";
+            return (IsSuperseded ? "This node serves nothing while that node leads. " : "")
+                + "Each may hold commands that the other lacks, so copy both data directories and decide which history to keep. "
+                + $"Start the nodes of the other history {Rejoin}. If they are most of the voters, first stop all nodes and run "
+                + "QuorumRecovery (with groups, GroupRecovery) on a node that you keep.";
         }
     }
 }

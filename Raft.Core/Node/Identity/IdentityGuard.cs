@@ -42,7 +42,9 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
         if (peer.Record is { } theirs
             && (peer.Verdict == IdentityVerdict.Foreign || (theirs.Cluster != own.Cluster && IsNotice(message) && message.Reject)))
         {
-            onConflict(new HistoryConflict(message.From, theirs.Cluster, own.Cluster, WhoBootstrappedAgain(message, theirs)));
+            NodeId suspect = WhoBootstrappedAgain(message, theirs);
+            bool isIncomplete = suspect == message.From && IsIncompleteBootstrap(theirs);
+            onConflict(new HistoryConflict(message.From, theirs.Cluster, own.Cluster, suspect) { IsPeerIncomplete = isIncomplete });
         }
 
         if (IsNotice(message))
@@ -162,6 +164,14 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
             ? core.Id
             : NodeId.None;
     }
+
+    /// <summary>
+    /// Storage IDs have no order, so between two complete clusters, or after a restore, nothing tells which history came first. A cluster
+    /// without an ID is one that some member has never answered.
+    /// </summary>
+    private bool IsIncompleteBootstrap(IdentityRecord theirs)
+        => theirs.Cluster.IsNone && own.Cluster is { IsNone: false, FirstTerm: 0 }
+            && theirs.Roster is { } roster && (roster.Find(core.Id)?.Storage ?? own.Storage) == own.Storage;
 
     private void Notify(NodeId id, PeerIdentity peer)
     {
