@@ -15,6 +15,9 @@ public sealed record HostedBackup(string File, ClusterConfiguration Members)
     /// </summary>
     public Func<IGroupStorage?>? Groups { get; init; }
 
+    /// <summary>Called instead of the restore if the storage has data.</summary>
+    public Action? OnSkipped { get; init; }
+
     /// <summary>Opens a storage, and puts the backup's state into it if it is empty.</summary>
     /// <exception cref="InvalidDataException">The file is no backup, or it is damaged. The message names it.</exception>
     public T Open<T>(Func<T> open)
@@ -24,6 +27,7 @@ public sealed record HostedBackup(string File, ClusterConfiguration Members)
         T storage = open();
         if (!storage.Recovered.IsEmpty)
         {
+            OnSkipped?.Invoke();
             return storage;
         }
 

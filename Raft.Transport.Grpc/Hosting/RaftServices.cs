@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Options;
 using Raft.Core.Groups;
 using Raft.Core.Hosting;
@@ -14,7 +15,7 @@ using Raft.Core.Transport;
 namespace Raft.Transport.Grpc.Hosting;
 
 /// <summary>Adds a Raft node to an application, as the service <see cref="IRaft"/>.</summary>
-public static class RaftServices
+public static partial class RaftServices
 {
     private const string DefaultSection = "Raft";
     private const string NotAheadOfTime = "The section is read by reflection. With Native AOT, configure the node in code.";
@@ -67,7 +68,11 @@ public static class RaftServices
             return new HostedNode(options.ClusterId!, new NodeId(options.NodeId))
             {
                 Beginning = options.Restore is { } file
-                    ? new HostedBackup(file, options.Configuration()) { Groups = provider.GetService<IGroupStorage> }
+                    ? new HostedBackup(file, options.Configuration())
+                    {
+                        Groups = provider.GetService<IGroupStorage>,
+                        OnSkipped = () => LogNotRestored(provider.GetService<ILogger<RaftNode>>() ?? NullLogger<RaftNode>.Instance, file),
+                    }
                     : null,
                 PortableDisk = options.PortableDisk,
             };
@@ -133,4 +138,10 @@ public static class RaftServices
     private static T Require<T>(IServiceProvider provider, string what)
         where T : class
         => provider.GetService<T>() ?? throw new InvalidOperationException($"The Raft node lacks a {what}; call it on what AddRaft returns.");
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{File} is not restored, because this node has data. If it was restored earlier, remove the key Restore. "
+            + "Otherwise keep the data directory, and start every founding member on a new, empty one")]
+    private static partial void LogNotRestored(ILogger logger, string file);
 }

@@ -137,6 +137,7 @@ public sealed class HostedSettingsTests
             await restored.Services.GetRequiredService<IRaft>().WhenReadyAsync().WaitAsync(Eventually.Limit);
             await restored.Services.GetRequiredService<IRaft>().ForwardAsync("b"u8.ToArray());
             Assert.That(string.Concat(restored.Services.GetRequiredService<JournalMachine>().Commands), Is.EqualTo(start == 0 ? "ab" : "abb"), "the file counts once");
+            Assert.That(log.Warnings, Has.Exactly(start).Contains($"{backup} is not restored"));
         }
 
         File.WriteAllBytes(backup, File.ReadAllBytes(backup)[..^1]);
