@@ -6,7 +6,7 @@ namespace Raft.Core.Node;
 public sealed record RaftHealth(RaftHealthState State, string Reason)
 {
     private const string RebuildRemedy
-        = "While the other voters run, stop that node, delete the replica's Raft storage and state, and let it rejoin.";
+        = "While the other voters run, stop that node, copy and then delete the replica's Raft storage and state, and let it rejoin.";
 
     private const string NoMajorityRemedy
         = "If no majority of the voters is intact, run QuorumRecovery (with groups, GroupRecovery) on an intact node, or restore a backup.";

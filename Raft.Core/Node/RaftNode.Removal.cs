@@ -51,6 +51,6 @@ public sealed partial class RaftNode
     [LoggerMessage(
         Level = LogLevel.Warning,
         Message = "The cluster has removed this node, and its members are {Members}. "
-            + "The node stops; to use it again, start it with an empty data directory and add it")]
+            + "The node stops; to use it again, start it with an empty data directory and add it. Keep a copy of the old one")]
     private partial void LogRemovedAndStops(ClusterConfiguration members);
 }

@@ -7,8 +7,11 @@ namespace Raft.Core.Node;
 /// <summary>Refuses a durable state machine whose state does not belong to the node's log.</summary>
 internal static class ResumeCheck
 {
+    private const string KeepCopy = "Keep a copy of whatever you delete.";
+
     private const string Remedy =
-        "Put back the matching data, or delete both the state machine's data and the Raft storage and let the node rejoin its cluster.";
+        "Put back the matching data, or delete both the state machine's data and the Raft storage and let the node rejoin its cluster. "
+        + KeepCopy;
 
     /// <summary>The last entry that the state machine holds; <c>default</c> if it holds none.</summary>
     /// <exception cref="InvalidDataException">The node cannot continue from the position.</exception>
@@ -55,7 +58,7 @@ internal static class ResumeCheck
             throw new InvalidDataException(
                 $"The state machine's data belongs to Raft storage {writtenWith:x}, but this node has storage {storageId:x}: "
                     + "the data comes from another node or cluster, or the storage was replaced. Put back the matching storage, "
-                    + "or delete the state machine's data."
+                    + $"or delete the state machine's data. {KeepCopy}"
             );
         }
 

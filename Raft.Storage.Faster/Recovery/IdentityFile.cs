@@ -30,7 +30,8 @@ internal static class IdentityFile
             && BinaryPrimitives.ReadUInt32LittleEndian(content) == Crc32C.Append(0, content.AsSpan(sizeof(uint)))
             ? content.AsMemory(sizeof(uint))
             : throw new StorageCorruptedException(
-                $"{file.Path} is damaged. Empty the data directory and start the node with Raft:Join; it then rejoins.");
+                $"{file.Path} is damaged. Empty the data directory and start the node with Raft:Join; it then rejoins. "
+                    + "Keep a copy of the directory first: it may hold commands that no other node has.");
     }
 
     /// <summary>Replaces the record, durably and all at once.</summary>

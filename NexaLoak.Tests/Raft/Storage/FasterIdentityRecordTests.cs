@@ -34,7 +34,8 @@ internal sealed class FasterIdentityRecordTests
 
         Assert.That(
             () => Open(folder.FullName),
-            Throws.TypeOf<StorageCorruptedException>().With.Message.Contains(file).And.Message.Contains("Empty the data directory"));
+            Throws.TypeOf<StorageCorruptedException>().With.Message.Contains(file).And.Message.Contains("Empty the data directory")
+                .And.Message.Contains("copy"));
     }
 
     private static FasterRaftStorage Open(string directory) => FasterRaftStorage.Open(new FasterStorageOptions { Directory = directory });

@@ -31,7 +31,8 @@ public sealed class HostedRemovalTests
         string[] lines = [.. cluster.Logs[away].Warnings.Where(static line => line.Contains("has removed this node", StringComparison.Ordinal))];
         string left = string.Join(' ', cluster.Ids.Where(id => id != away));
         Assert.That(lines, Has.One.Contains($"its members are ({left})")
-            .And.Contain("The node stops; to use it again, start it with an empty data directory"));
+            .And.Contain("The node stops; to use it again, start it with an empty data directory")
+            .And.Contain("Keep a copy"));
         Assert.That(cluster.Logs[away].Failures, Is.Empty);
         Assert.That(cluster.Node(away).Status.Failure, Is.Null);
     }

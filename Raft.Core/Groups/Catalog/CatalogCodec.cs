@@ -68,7 +68,9 @@ internal static class CatalogCodec
         using var reader = new BinaryReader(content, Encoding.UTF8, leaveOpen: true);
         if (reader.ReadUInt32() != Magic)
         {
-            throw new InvalidDataException("The snapshot is not a group catalog. Start a node with groups on an empty data directory.");
+            throw new InvalidDataException(
+                "The snapshot is not a group catalog. Keep this data directory, and start a node with groups on a new, empty one."
+            );
         }
 
         ImmutableSortedDictionary<string, GroupRecord> groups = CatalogState.Empty.Groups;

@@ -14,7 +14,7 @@ internal static partial class GroupLog
 
     [LoggerMessage(
         LogLevel.Warning,
-        "The storage has data of {Count} groups that the catalog does not know, such as {Id}. Delete it if you do not need it"
+        "The storage has data of {Count} groups that the catalog does not know, such as {Id}. Keep a copy if you delete it"
     )]
     public static partial void UnknownData(this ILogger logger, int count, GroupId id);
 

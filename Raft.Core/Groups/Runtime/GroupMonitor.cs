@@ -92,7 +92,7 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
     {
         NodeId[] removed = [.. status.Configuration.Members.Where(node => status.Configuration.IsVoter(node) && !cluster.Contains(node))];
         return status is { IsStateDiverged: true, StateRefusal: null } || status.DivergedMembers.Count > 0
-                ? $" Delete only the data of group {id}."
+                ? $" Delete only the data of group {id}, and keep a copy."
             : status.Leader.IsNone && removed.Length > 0
                 ? $" The group still counts voters that the cluster has removed: {string.Join(", ", removed)}. "
                     + "If they are lost, run GroupRecovery."

@@ -239,7 +239,7 @@ internal sealed partial class ChecksumReplica(
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "This replica has diverged: its state at index {Index} is not the majority's ({Difference}). "
-            + "It serves no reads and does not lead. Stop it, delete its data, and let it rejoin"
+            + "It serves no reads and does not lead. Stop it, copy and then delete its data, and let it rejoin"
     )]
     private partial void LogDiverged(ulong index, string difference);
 
