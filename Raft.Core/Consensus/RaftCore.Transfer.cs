@@ -60,6 +60,16 @@ public sealed partial class RaftCore
         return TransferStatus.Started;
     }
 
+    /// <summary>Why a transfer to a named node was refused with <see cref="TransferStatus.NoTarget"/>.</summary>
+    internal string WhyNoTarget(NodeId target)
+        => target == Id ? "it is the leader already"
+            : !Configuration.Contains(target) ? "it is not a member"
+            : Configuration.IsWitness(target) ? "it is a witness"
+            : !Configuration.IsVoter(target) ? "it is a learner"
+            : !Configuration.IsIncomingVoter(target) ? "it is being removed from the voters"
+            : IsDivergedPeer(target) ? "its state has diverged"
+            : "it lost data and is not readmitted yet";
+
     private bool IsResponsive(Progress progress) => progress.SilentTicks < _options.ElectionTicks + _options.HeartbeatTicks;
 
     private NodeId MostUpToDateVoter() => MostUpToDateVoter(_log.CommitIndex);

@@ -72,10 +72,10 @@ public sealed partial class RaftNode
         transferrer.TrySetException(status == TransferStatus.NotLeader ? new NotLeaderException(_core.Leader) : NoTransfer(status, target));
     }
 
-    private static LeadershipTransferException NoTransfer(TransferStatus status, NodeId target) => new((status, target.IsNone) switch
+    private LeadershipTransferException NoTransfer(TransferStatus status, NodeId target) => new((status, target.IsNone) switch
     {
         (TransferStatus.NoTarget, true) => "There is no other voter to lead.",
-        (TransferStatus.NoTarget, false) => $"Node {target} can't take over: it is this node, a witness, not a voter, or diverged.",
+        (TransferStatus.NoTarget, false) => $"Node {target} can't take over: {_core.WhyNoTarget(target)}.",
         (_, true) => "No other voter answers; this node remains the leader.",
         (_, false) => $"Node {target} can't take over: it does not answer.",
     });
