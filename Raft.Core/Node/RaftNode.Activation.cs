@@ -8,9 +8,18 @@ public sealed partial class RaftNode
 {
     private readonly Dictionary<NodeId, (ulong Version, long Tick)> _announced = [];
 
+    // Also from before a call, so it decides nothing. It completes a refusal, which the first old member's announcement causes.
+    private readonly Dictionary<NodeId, ulong> _lastAnnounced = [];
+
     private void TakeAnnouncement(in Message message)
     {
-        if ((_changes.Count > 0 || _isFounding) && message.AnnouncesVersion && _core.Configuration.Contains(message.From))
+        if (!message.AnnouncesVersion || !_core.Configuration.Contains(message.From))
+        {
+            return;
+        }
+
+        _lastAnnounced[message.From] = message.SupportedVersion;
+        if (_changes.Count > 0 || _isFounding)
         {
             _announced[message.From] = (message.SupportedVersion, _ticksSeen);
         }
@@ -84,11 +93,15 @@ public sealed partial class RaftNode
         : _announced.TryGetValue(member, out (ulong Version, long Tick) last) && last.Tick > call.FirstTick ? last.Version
         : null;
 
-    private string NameOlderThan(int version, IEnumerable<NodeId> members, MembershipCall call) =>
-        string.Join(
-            ", ",
-            from member in members
-            where VersionOf(member, call) < (ulong)version
-            select $"node {member} (version {VersionOf(member, call)})"
-        );
+    /// <summary>Empty until a member is known to be too old. Then it also names those that were too old when they last responded.</summary>
+    private string NameOlderThan(int version, IReadOnlyList<NodeId> members, MembershipCall call) =>
+        !members.Any(member => VersionOf(member, call) < (ulong)version)
+            ? ""
+            : string.Join(
+                ", ",
+                from member in members
+                let supported = VersionOf(member, call) ?? (_lastAnnounced.TryGetValue(member, out ulong last) ? last : (ulong?)null)
+                where supported < (ulong)version
+                select $"node {member} (version {supported})"
+            );
 }

@@ -61,7 +61,7 @@ internal sealed class VersionGate
             var required when required <= Supported => new(
                 ProposalStatus.UnsupportedVersion,
                 $"The command needs state machine version {required}, but version {Active} is active. "
-                    + "Update all members, and then call ActivateVersionAsync."
+                    + "Update all members, and then activate it with PUT /raft/version, or in code with ActivateVersionAsync."
             ),
             _ => new(
                 ProposalStatus.UnsupportedVersion,

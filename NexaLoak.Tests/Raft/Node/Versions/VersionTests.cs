@@ -87,6 +87,30 @@ internal sealed class VersionTests
     }
 
     [Test]
+    public void A_refused_activation_names_every_old_member([Values] bool isLeaderOld)
+    {
+        using var rollout = new Rollout(version: isLeaderOld ? 1 : 2);
+        DurableHost leader = rollout.Cluster.Leader;
+        DurableHost[] old = [.. rollout.Cluster.Hosts.Where(host => isLeaderOld || host != leader)];
+        foreach (DurableHost host in old.Where(_ => !isLeaderOld))
+        {
+            rollout.Deploy(host, 1);
+        }
+
+        rollout.Cluster.Pass(seconds: 1);
+        string refusal = Assert.Throws<MembershipChangeException>(() => rollout.Activate(2))!.Message;
+
+        Assert.That(refusal, Does.Contain($"update {string.Join(", ", old.Select(static host => $"node {host.Id} (version 1)"))} first"));
+    }
+
+    [Test]
+    public void An_inactive_command_is_refused_with_the_admin_route()
+    {
+        using var rollout = new Rollout(version: 2);
+        Assert.That(() => rollout.Write(rollout.Cluster.Leader, "b"), Throws.Exception.With.Message.Contains("PUT /raft/version"));
+    }
+
+    [Test]
     public void A_node_that_is_too_old_neither_starts_nor_joins([Values(1, 30)] int commands)
     {
         using var rollout = new Rollout(version: 2);
