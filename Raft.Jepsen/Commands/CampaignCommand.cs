@@ -12,7 +12,9 @@ internal static class CampaignCommand
     private static readonly Option<TimeSpan?> LeaderWithin = CommonOptions.LeaderWithin();
     private static readonly Option<string?> Out = new("--out")
     {
-        Description = "New folder, for a line about each run and the reports of those that are not valid; campaign-SEED if not given.", HelpName = "DIR",
+        Description = "New folder, for a line about each run and the reports of those that are not valid; "
+            + "if not given, the first free one of campaign-SEED, campaign-SEED-2, ...",
+        HelpName = "DIR",
     };
     private static readonly Option<ulong?> Seed = new("--seed")
     {
@@ -41,7 +43,7 @@ internal static class CampaignCommand
             Time = parsed.GetValue(Time),
             Each = parsed.GetValue(Each),
             LeaderWithin = parsed.GetValue(LeaderWithin),
-            Folder = parsed.GetValue(Out) ?? $"campaign-{seed}",
+            Folder = parsed.GetValue(Out) ?? RunFolder.FindFree($"campaign-{seed}"),
         };
         TextWriter output = parsed.InvocationConfiguration.Output;
         TextWriter progress = parsed.GetValue(Json) ? TextWriter.Null : output;

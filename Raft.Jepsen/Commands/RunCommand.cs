@@ -74,7 +74,8 @@ internal static class RunCommand
     };
     private static readonly Option<string?> Out = new("--out")
     {
-        Description = "New folder for history, logs and results; run-SEED if not given.", HelpName = "DIR",
+        Description = "New folder for history, logs and results; if not given, the first free one of run-SEED, run-SEED-2, ...",
+        HelpName = "DIR",
     };
     private static readonly Option<ulong?> Seed = new("--seed") { Description = "Decides on faults and requests; drawn if not given.", HelpName = "SEED" };
     private static readonly Option<TimeSpan?> LeaderWithin = CommonOptions.LeaderWithin();
@@ -185,7 +186,7 @@ internal static class RunCommand
                 ? NemesisCatalog.ProgramDefaults
                 : parsed.GetValue(Nemeses) ?? [],
             IsStorm = parsed.GetValue(Storm),
-            Folder = parsed.GetValue(Out) ?? $"run-{seed}",
+            Folder = parsed.GetValue(Out) ?? RunFolder.FindFree($"run-{seed}"),
             Seed = seed,
             LeaderWithin = parsed.GetValue(LeaderWithin),
             KeepData = parsed.GetValue(KeepData),

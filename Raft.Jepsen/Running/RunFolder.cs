@@ -58,6 +58,18 @@ internal sealed class RunFolder
     /// <summary>What a node wrote.</summary>
     public string Log(ulong node) => Path.Combine(Root, $"node-{node}.log");
 
+    /// <summary>The first of NAME, NAME-2, NAME-3 and so on that does not exist.</summary>
+    public static string FindFree(string name)
+    {
+        string path = name;
+        for (int number = 2; Path.Exists(path); number++)
+        {
+            path = $"{name}-{number}";
+        }
+
+        return path;
+    }
+
     /// <summary>Makes a folder in which there is nothing, and returns its full path.</summary>
     /// <exception cref="HarnessException">There is something in it, or it can't be written.</exception>
     public static string MakeNew(string path)
