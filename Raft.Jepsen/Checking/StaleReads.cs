@@ -10,6 +10,8 @@ namespace Raft.Jepsen.Checking;
 /// </summary>
 internal sealed class StaleReads : IHistoryChecker
 {
+    public const string Name = "stale reads";
+
     public CheckResult Check(History history)
     {
         var findings = new FindingSet();
@@ -24,7 +26,7 @@ internal sealed class StaleReads : IHistoryChecker
         }
 
         CheckBanks(history, findings);
-        return new CheckResult("stale reads", findings.ToList(), []);
+        return new CheckResult(Name, findings.ToList(), []);
     }
 
     /// <summary>What must have been there is everything from before this time; <c>null</c> when the read may be of any age.</summary>

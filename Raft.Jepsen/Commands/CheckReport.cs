@@ -33,7 +33,9 @@ internal sealed class CheckReport(bool json, TextWriter output)
 
     private void Print(CheckResult result)
     {
-        Write($"{result.Checker}: {HistoryFields.Of(result.Verdict)}", new
+        // The anomaly "stale-read" belongs to the linearizability checkers, so this line would seem to contradict them.
+        string scope = result.Checker == StaleReads.Name ? " (covers only reads that asked for stale data)" : "";
+        Write($"{result.Checker}: {HistoryFields.Of(result.Verdict)}{scope}", new
         {
             @event = "checker", checker = result.Checker, verdict = HistoryFields.Of(result.Verdict),
         });

@@ -34,6 +34,7 @@ internal sealed class CheckCommandTests
             "    lines 5-6        process 2    read k -> 1",
         }));
         Assert.That(output[^1], Does.StartWith("invalid: 3 operations"));
+        Assert.That(output, Has.Some.EqualTo("stale reads: valid (covers only reads that asked for stale data)"));
     }
 
     [Test]
