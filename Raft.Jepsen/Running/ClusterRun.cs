@@ -214,13 +214,14 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
     private async Task LastAndExtendAsync(NemesisContext context, Load load, CancellationToken stop)
     {
         await LastAsync(context, load, stop).ConfigureAwait(false);
+        Array.ForEach(_nemeses, each => each.StopRepeating());
         long ended = Stopwatch.GetTimestamp();
         while (IsIncomplete() && Stopwatch.GetElapsedTime(ended) < MaxExtension)
         {
             await Task.Delay(PollMs, stop).ConfigureAwait(false);
         }
 
-        bool IsIncomplete() => Math.Min(load.Reads, load.Acknowledged) < RunCoverage.MinOk || _nemeses.Any(each => !each.HasTried);
+        bool IsIncomplete() => Math.Min(load.Reads, load.Acknowledged) < RunCoverage.MinOk || _nemeses.Any(each => each.IsDue);
     }
 
     /// <summary>For the time of the run, or for all rounds of kills.</summary>

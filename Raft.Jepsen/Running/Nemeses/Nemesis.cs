@@ -8,8 +8,14 @@ internal abstract class Nemesis
     /// <summary>Milliseconds within which all strike that have waited for the cluster: less than it takes to see that one of them stopped it.</summary>
     private const ulong VolleyMs = 400;
 
+    /// <summary>Tries after <see cref="StopRepeating"/>. The first may still meet another fault, and some faults are impossible.</summary>
+    private const int MaxLateTries = 3;
+
     // A cluster may need longer, or may never come back, and the run shall have its faults all the same.
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(20);
+
+    private volatile bool _isLate;
+    private volatile int _lateTries;
 
     /// <summary>Its name on the command line.</summary>
     public abstract string Name { get; }
@@ -17,8 +23,8 @@ internal abstract class Nemesis
     /// <summary>How often it struck.</summary>
     public int Strikes { get; private set; }
 
-    /// <summary>It has struck once, or has found nobody to harm.</summary>
-    public bool HasTried { get; private set; }
+    /// <summary>It has not struck yet, and has tries left.</summary>
+    public bool IsDue => Strikes == 0 && _lateTries < MaxLateTries;
 
     /// <summary>How many of the strikes met a cluster that answered requests.</summary>
     public int StrikesAtWork { get; private set; }
@@ -31,6 +37,9 @@ internal abstract class Nemesis
 
     /// <summary>For how long the cluster must have answered requests before a strike.</summary>
     protected virtual TimeSpan TimeAtWork => TimeSpan.FromSeconds(3.5);
+
+    /// <summary>Allows no strike but the first from now on, which leaves the cluster to the faults that are still due.</summary>
+    public void StopRepeating() => _isLate = true;
 
     /// <summary>Strikes until told to stop; every strike is undone by then.</summary>
     public async Task RunAsync(NemesisContext context, RandomStream random, CancellationToken stop)
@@ -46,13 +55,20 @@ internal abstract class Nemesis
                 return;
             }
 
+            bool isLate = _isLate;
+            if (isLate && Strikes > 0)
+            {
+                await WaitAsync(Timeout.Infinite, stop).ConfigureAwait(false);
+                return;
+            }
+
             if (await StrikeAsync(context, plan, stop).ConfigureAwait(false))
             {
                 Strikes++;
                 StrikesAtWork += isAtWork ? 1 : 0;
             }
 
-            HasTried = true;
+            _lateTries += isLate ? 1 : 0;
         }
     }
 
