@@ -44,9 +44,18 @@ internal sealed class MembershipCall(
     public string? WhyUnreached(NodeId member)
         => !Probes.TryGetValue(member, out Task<string?>? probe) ? null : probe.IsCompletedSuccessfully ? probe.Result : "timed out";
 
-    /// <summary>Before the change, each new voter becomes a learner at the address that the change gives it, to catch up there.</summary>
-    public void AddLearnersFirst(ClusterConfiguration current, ClusterConfiguration next)
+    /// <summary>
+    /// Before the change, each new voter becomes a learner at the address that the change gives it, to catch up there. Call it for each
+    /// attempt, because another change may have taken effect while this one waited.
+    /// </summary>
+    public void ChooseStep(ClusterConfiguration current)
     {
+        Step = Change;
+        if (ConfigurationChanger.Apply(current, Change, out ClusterConfiguration next) is not null)
+        {
+            return;
+        }
+
         foreach (NodeId voter in next.Voters.Where(voter => !current.IsVoter(voter) && !next.IsWitness(voter)))
         {
             string? address = next.Addresses.GetValueOrDefault(voter);

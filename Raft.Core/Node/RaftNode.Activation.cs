@@ -84,7 +84,14 @@ public sealed partial class RaftNode
             return false;
         }
 
-        return promoted.Any(learner => VersionOf(learner, call) is null) || ProposeStep(call);
+        bool isCurrent = (call.ExpectedIndex ?? _core.ConfigurationIndex) == _core.ConfigurationIndex;
+        if (isCurrent && promoted.Any(learner => VersionOf(learner, call) is null))
+        {
+            call.WaitFrom(_core.ConfigurationIndex);
+            return true;
+        }
+
+        return ProposeStep(call);
     }
 
     /// <summary>Ignores an announcement that is older than the call, because the member may have been replaced since.</summary>

@@ -46,7 +46,6 @@ public sealed partial class RaftNode
                 return;
             }
 
-            call.AddLearnersFirst(_core.Configuration, next);
             ProbeNewAddresses(call, next);
         }
 
@@ -97,7 +96,15 @@ public sealed partial class RaftNode
 
     /// <summary>Proposes the call's step. Returns false when that ended the call.</summary>
     private bool Propose(MembershipCall call)
-        => call.Change.StateVersion is { } version ? Activate(call, version) : ProposeIfSupported(call);
+    {
+        if (call.Change.StateVersion is { } version)
+        {
+            return Activate(call, version);
+        }
+
+        call.ChooseStep(_core.Configuration);
+        return ProposeIfSupported(call);
+    }
 
     private bool ProposeStep(MembershipCall call)
     {

@@ -24,7 +24,12 @@ internal sealed record MembersRequest(MembersRequest.Member?[]? Add, ulong[]? Re
         foreach (Member? member in Add ?? [])
         {
             NodeId id = ToId(member?.Id ?? 0);
-            string? address = current.Contains(id) ? null : AddressOf(member!) ?? ConfiguredAddress(id, peers);
+
+            // A member's address is repeated, because another request may remove it before this one is applied.
+            string? address =
+                Move?.Any(moved => moved?.Id == id.Value) is true && current.Contains(id) ? null
+                : current.Contains(id) ? current.Addresses.GetValueOrDefault(id)
+                : AddressOf(member!) ?? ConfiguredAddress(id, peers);
             if (current.Contains(id) && AddressOf(member!) is { } requested)
             {
                 RequireSameAddress(id, current.Addresses.GetValueOrDefault(id) ?? peers.GetValueOrDefault(id.ToString()), requested);

@@ -151,6 +151,33 @@ internal sealed class VersionTests
     }
 
     [Test]
+    public void A_removed_learner_gets_no_vote_from_a_promotion_that_was_waiting([Values(1, 2)] int version, [Values] bool hasCaughtUp)
+    {
+        using var rollout = new Rollout(version);
+        DurableCluster cluster = rollout.Cluster;
+        rollout.Activate(version);
+        DurableHost learner = cluster.Add(ClusterConfiguration.Empty);
+        rollout.Deploy(learner, version);
+        cluster.Await(Change(ConfigurationChange.Empty.AddLearner(learner.Id)));
+        cluster.Pass(seconds: 1);
+        learner.Crash();
+        if (!hasCaughtUp)
+        {
+            cluster.Await(Change(ConfigurationChange.Empty.Remove(learner.Id)));
+            cluster.Await(Change(ConfigurationChange.Empty.AddLearner(learner.Id)));
+        }
+
+        Task promotion = Change(ConfigurationChange.Empty.AddVoter(learner.Id));
+        cluster.Await(Change(ConfigurationChange.Empty.Remove(learner.Id)));
+        cluster.Pass(seconds: 5);
+
+        Assert.That(cluster.Leader.Node.Status.Configuration.IsVoter(learner.Id), Is.False);
+        Assert.That(promotion.IsCompletedSuccessfully, Is.False);
+
+        Task Change(ConfigurationChange change) => cluster.Leader.Node.ChangeMembershipAsync(change).AsTask();
+    }
+
+    [Test]
     public void The_version_survives_a_membership_change_and_a_recovery([Values] bool fromBackup)
     {
         using var rollout = new Rollout(version: 2);
