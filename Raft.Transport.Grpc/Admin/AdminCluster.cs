@@ -21,6 +21,9 @@ internal sealed record AdminCluster(
 {
     private const int LeaderWaitElections = 5;
 
+    /// <summary>How long a request waits for a leader, or for a response of a new node.</summary>
+    public TimeSpan WaitLimit => Options.TickInterval * Options.Consensus.ElectionTicks * LeaderWaitElections;
+
     /// <summary>The node of a group, or the hosted node for <c>null</c>.</summary>
     /// <exception cref="AdminException">This node does not run such a group.</exception>
     public IRaft Find(string? group) =>
@@ -35,7 +38,7 @@ internal sealed record AdminCluster(
     /// <returns>False, without waiting, if five election timeouts have passed.</returns>
     public async Task<bool> TryWaitAsync(long began, CancellationToken cancellationToken)
     {
-        if (Time.GetElapsedTime(began) >= Options.TickInterval * Options.Consensus.ElectionTicks * LeaderWaitElections)
+        if (Time.GetElapsedTime(began) >= WaitLimit)
         {
             return false;
         }

@@ -43,11 +43,47 @@ internal sealed class LeaderOperations(AdminCluster cluster)
             && status.ConfigurationIndex <= status.CommitIndex;
         if (!isRepeated)
         {
-            await raft.ChangeMembershipAsync(change, request.ExpectedIndex, cancellationToken).ConfigureAwait(false);
+            await ChangeWhileLearnersRespondAsync(raft, change, request.ExpectedIndex, cancellationToken).ConfigureAwait(false);
         }
 
         return MembersOf(raft.Status);
     }
+
+    /// <summary>A node may answer a probe and still never catch up: it has another history, or has stopped since.</summary>
+    private async Task ChangeWhileLearnersRespondAsync(
+        IRaft raft,
+        ConfigurationChange change,
+        ulong? expectedIndex,
+        CancellationToken cancellationToken
+    )
+    {
+        using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task changed = raft.ChangeMembershipAsync(change, expectedIndex, abandon.Token).AsTask();
+        while (await Task.WhenAny(changed, Task.Delay(cluster.WaitLimit, cluster.Time, abandon.Token)).ConfigureAwait(false) != changed)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            RaftStatus status = raft.Status;
+            if (FindSilentLearner(change, status) is { } silent)
+            {
+                await abandon.CancelAsync().ConfigureAwait(false);
+                throw new AdminException(
+                    StatusCodes.Status409Conflict,
+                    $"Node {silent.Id} does not respond to the leader, so it stays a learner. "
+                        + $"{status.IdentityConflict ?? "Its log may name the cause."} Repeat the request when it works, or remove it."
+                );
+            }
+        }
+
+        await abandon.CancelAsync().ConfigureAwait(false);
+        await changed.ConfigureAwait(false);
+    }
+
+    private PeerStatus? FindSilentLearner(ConfigurationChange change, RaftStatus status) =>
+        status.Peers.FirstOrDefault(peer =>
+            !(peer.SinceResponse < cluster.WaitLimit)
+            && status.Configuration.Learners.Contains(peer.Id)
+            && change.Operations.Any(operation => operation.Kind == ConfigurationOperationKind.AddVoter && operation.Id == peer.Id)
+        );
 
     /// <summary>The change would otherwise wait forever for a node with a wrong address.</summary>
     private async Task RequireNewNodesAsync(ConfigurationChange change, ClusterConfiguration current)

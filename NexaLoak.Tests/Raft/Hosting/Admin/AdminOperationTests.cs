@@ -4,6 +4,7 @@ using NexaLoak.Tests.Groups.Hosted;
 using NexaLoak.Tests.Node.Versions;
 using NUnit.Framework;
 using Raft.Core.Groups;
+using Raft.Core.Hosting;
 using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;
 using Raft.Core.StateMachine;
@@ -112,6 +113,29 @@ internal sealed class AdminOperationTests
     }
 
     [Test]
+    public async Task Adding_a_node_that_founded_its_own_cluster_is_answered_with_the_remedy()
+    {
+        await using var nodes = new AdminNodes(1);
+        string add = $$"""{"add":[{"id":2,"address":"{{nodes.AddressOf(2)}}"}]}""";
+        await nodes.FoundAsync();
+        Action<IRaftBuilder> joining = nodes.Register;
+        nodes.Register = static raft =>
+            raft.UseStateMachine<Notes>().Services.PostConfigure<RaftHostOptions>(static options => options.Peers.Remove("1"));
+        await nodes.StartAsync(2);
+        await Eventually.Holds(() => nodes.Node(2).Status is { IsReady: true, ClusterIdentity: not 0 }, "node 2 has its own cluster");
+
+        JsonElement refusal = await nodes.ExpectAsync(409, 1, "PATCH", "/raft/members", add);
+        Assert.That(refusal.GetProperty("error").GetString(), Does.Contain("stays a learner").And.Contain("Raft:Join"));
+
+        await nodes.StopAsync(2);
+        nodes.Wipe(2);
+        nodes.Register = joining;
+        await nodes.StartAsync(2);
+        await nodes.ExpectAsync(200, 1, "PATCH", "/raft/members", add);
+        Assert.That(nodes.Node(1).Status.Configuration.IsVoter(new NodeId(2)));
+    }
+
+    [Test]
     public async Task An_addition_does_not_move_a_member([Values("voter", "learner")] string role)
     {
         await using var nodes = new AdminNodes(3);
@@ -186,7 +210,7 @@ internal sealed class AdminOperationTests
                 .Services.Configure<RaftHostOptions>(static options => options.Groups = options.Groups with { BalanceLeaders = false })
                 .AddSingleton<IGroupStorage>(services =>
                 {
-                    ulong node = services.GetRequiredService<Raft.Core.Hosting.HostedNode>().Id.Value;
+                    ulong node = services.GetRequiredService<HostedNode>().Id.Value;
                     lock (disks)
                     {
                         return disks[node] = disks.GetValueOrDefault(node) ?? new MemoryGroupStorage();
