@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Features.Edge;
@@ -23,12 +24,20 @@ internal static class EdgeOperations
     /// <summary>Adds the route.</summary>
     public static void MapEdge(this IEndpointRouteBuilder routes) => routes.MapOperations(ListBackends);
 
+    /// <summary>Why a server runs no proxy. One that has just joined learns its role from the fleet, and then restarts in it.</summary>
+    public static OperatorException ExplainAbsence(FleetData fleet, string self) =>
+        fleet.Nodes.GetValueOrDefault(self) is { IsEntry: false }
+            ? new OperatorException(
+                "This server is not an edge proxy. Run this on an entry server, or on a voter with 'edge.listen' in its configuration."
+            )
+            : OperatorException.Unavailable(
+                "This server is still starting in its role. Try again in a few seconds. If that persists, see 'nexaloak status'."
+            );
+
     private static async Task<Page<EdgeBackendResponse>> ListBackendsAsync(PageRequest request, RequestContext context)
     {
-        EdgeSupervisor proxy = context.Http.RequestServices.GetService<EdgeSupervisor>()
-            ?? throw new OperatorException(
-                "This server is not an edge proxy. Run this on an entry server, or on a voter with 'edge.listen' in its configuration."
-            );
+        string self = context.Get<NodeDescription>().Name;
+        EdgeSupervisor proxy = context.Http.RequestServices.GetService<EdgeSupervisor>() ?? throw ExplainAbsence(context.Fleet, self);
         if (proxy.Refusal is { } refusal)
         {
             throw new OperatorException(refusal);
@@ -46,7 +55,6 @@ internal static class EdgeOperations
         }
         catch (Exception error) when (error is SocketException or IOException)
         {
-            string self = context.Get<NodeDescription>().Name;
             throw OperatorException.Unavailable(
                 $"HAProxy does not answer: {error.Message} See 'nexaloak servers logs {self}' for the cause.",
                 error
