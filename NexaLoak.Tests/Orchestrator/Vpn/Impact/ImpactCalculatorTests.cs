@@ -211,7 +211,7 @@ internal sealed class ImpactCalculatorTests
 
         Expect(premium, With(premium, Anna with { Groups = "premuim" }), "1 lose all, refused", "No inbound accepts users in premuim");
         Expect(Setup, With(Setup, Anna with { Id = "new" }), "1 update", "credentials");
-        Expect(With(Setup, renewed), With(Setup, renewed with { Id = "third", LastId = "new" }), "1 at risk", "before the last renewal");
+        Expect(With(Setup, renewed), With(Setup, renewed with { Id = "third", LastId = "new" }), "1 at risk", "before the last rotation");
         FleetUser withPassword = Anna with { Credentials = ProtocolCredentials.None.With("trojan", "unused") };
         foreach (FleetUser harmless in (FleetUser[])[renewed, withPassword, Anna with { IsOff = true }])
         {

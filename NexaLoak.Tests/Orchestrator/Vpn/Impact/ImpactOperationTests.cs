@@ -72,7 +72,7 @@ public sealed class ImpactOperationTests
             "--config",
             fleet.Files.Config
         );
-        Assert.That(second.Require(), Does.Contain("before the last renewal stop working"));
+        Assert.That(second.Require(), Does.Contain("before the last rotation stop working"));
         Assert.That((int?)(await RequireAsync("POST", "users/anna/rotate-links", renewal))["impact"]?["atRisk"], Is.EqualTo(1));
 
         Assert.That((await api.SendAsync("POST", "api/v1/bans/n1/confirm")).Body, Does.Contain("stays published"));

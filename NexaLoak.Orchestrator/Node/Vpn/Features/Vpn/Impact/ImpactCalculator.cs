@@ -218,7 +218,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
 
         if (nowUnixMs < old.LastIdUntilUnixMs && next.LastId != old.LastId)
         {
-            yield return $"The links from before the last renewal stop working now, instead of {Words.Moment(old.LastIdUntilUnixMs)}.";
+            yield return $"The links from before the last rotation stop working now, instead of {Words.Moment(old.LastIdUntilUnixMs)}.";
         }
 
         foreach (ClientCore core in ClientCore.All)
