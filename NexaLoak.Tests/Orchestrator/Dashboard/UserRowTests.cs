@@ -38,11 +38,14 @@ internal sealed class UserRowTests : BrowserFleet
     [Test]
     public async Task The_list_counts_who_needs_attention_below_a_warning_of_one_line()
     {
+        const string WithoutLinks = """
+            { "inbounds": [{ "port": 8443, "protocol": "vmess", "settings": { "clients": [{ "id": "${user:premium}" }] } }] }
+            """;
+        await PutConfigAsync("vpn/template", WithoutLinks);
         await CallAsync("POST", "users", """{ "name": "anna", "expiresText": "30d" }""");
         await CallAsync("POST", "users", """{ "name": "ben", "expiresText": "2d" }""");
         await CallAsync("POST", "users", """{ "name": "carla", "expiresText": "2d", "enabled": false }""");
         await CallAsync("POST", "users", """{ "name": "dora", "expiresAt": "2020-01-01T00:00:00Z" }""");
-        await CallAsync("POST", "servers/n1/drain");
         await LogInAsync();
         await Page.GoAsync("users");
 

@@ -91,11 +91,12 @@ internal sealed class UserCommandTests : VpnNodeTests
         string anna = (await RunAsync("users", "add", "anna", "--devices", "1", "--expires", "30d", "--on-hold")).Output[0].Substring("vless://".Length, 36);
         Assert.That((await RunAsync("users", "list")).Output.Single(), Is.EqualTo("anna: on hold, for 30 days from the first connection on, 0 of 1 devices connected"));
 
-        using TcpClient first = await GetThroughAsync(anna);
+        const string Home = "127.0.1.1", Office = "127.0.2.1";
+        using TcpClient first = await GetThroughAsync(anna, Home);
         await first.GetStream().ReadExactlyAsync(new byte[2 * ByteSource.Megabyte]).AsTask().WaitAsync(Eventually.Limit);
         await Eventually.HoldsAsync(async () => (await RunAsync("users", "list")).Output.Single() is var line && line.StartsWith("anna: on, until ", StringComparison.Ordinal) && line.EndsWith(" 1 of 1 devices connected", StringComparison.Ordinal), "the fleet has seen it");
 
-        using TcpClient next = await ConnectAsync(anna, "127.0.0.2");
+        using TcpClient next = await ConnectAsync(anna, Office);
         await Eventually.HoldsAsync(async () => !await ReadAsync(first), "the first one is cut off");
         Assert.That(await ReadAsync(next), Is.True, "the other one goes on");
 
@@ -103,7 +104,7 @@ internal sealed class UserCommandTests : VpnNodeTests
             async () =>
             {
                 // Both stay in use, as when two people share an account.
-                using TcpClient again = await ConnectAsync(anna), more = await ConnectAsync(anna, "127.0.0.2");
+                using TcpClient again = await ConnectAsync(anna, Home), more = await ConnectAsync(anna, Office);
                 return (await RunAsync("users", "list")).Output.Single().Contains("1 of 1 devices connected, 1 more refused", StringComparison.Ordinal);
             },
             "the operator sees the sharing");
@@ -174,14 +175,14 @@ internal sealed class UserCommandTests : VpnNodeTests
     }
 
     // The service hears of a new user a moment after the fleet.
-    private async Task<TcpClient> GetThroughAsync(string user)
+    private async Task<TcpClient> GetThroughAsync(string user, string from = "127.0.0.1")
     {
         TcpClient? session = null;
         await Eventually.HoldsAsync(
             async () =>
             {
                 session?.Dispose();
-                session = await ConnectAsync(user);
+                session = await ConnectAsync(user, from);
                 return await ReadAsync(session);
             },
             "the user gets through");

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
