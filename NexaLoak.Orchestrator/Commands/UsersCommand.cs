@@ -74,7 +74,7 @@ internal static class UsersCommand
             DevicesCommand.Build(Name),
             BulkUsersCommand.Build(),
             renew,
-            Post("reset", "Reset a user's used traffic.", Confirmation.Yes).WithExamples("nexaloak users reset alice"),
+            Post("reset", "Reset a user's used traffic, and end any top-up.", Confirmation.Yes).WithExamples("nexaloak users reset alice"),
             UsersImportCommand.Create(),
             UsersExportCommand.Create(),
             Post("remove", "Remove a user, and close the user's open connections.", ImpactOptions.DryRun, Confirmation.Yes)
@@ -156,7 +156,7 @@ internal static class UsersCommand
         verb switch
         {
             "renew" => "This adds no time: 'nexaloak users extend --renew' does that. Replace this user's links?",
-            "reset" => "Reset this user's traffic to zero?",
+            "reset" => "This also ends any top-up and carried data. Reset this user's traffic to zero?",
             _ => "Remove this user?",
         };
 

@@ -20,7 +20,7 @@ internal static class ExtendUserCommand
 
     private static readonly Option<bool> TopUp = new("--top-up")
     {
-        Description = "Add the data to the present period only. The quota stays as it is.",
+        Description = "Add the data to the present period only. The quota stays as it is. -10GB takes such data back.",
     };
 
     /// <summary>The options that make an extension a purchase. A command that has them also needs <see cref="CheckKind"/>.</summary>

@@ -91,7 +91,9 @@ internal static class TrafficCommands
                     users[number] = isGuarded
                         ? Count(counted, user, hour, passed, part.IsBeforeReset && RevisionInputs.IsEnabled(fleet), nowUnixMs)
                         : CountUnguarded(counted, user, hour, passed, nowUnixMs);
-                    named[number] = isUsed ? user.Activated(nowUnixMs) : user;
+                    named[number] = !isUsed || user.HoldMs == 0 ? user
+                        : Purchases.AreEnabled(fleet) ? Purchases.StartPrepaidPeriod(user, nowUnixMs)
+                        : user.Activated(nowUnixMs);
                 }
             }
         }

@@ -12,12 +12,12 @@ internal static class Purchases
 
     /// <summary>Whether a purchase has no time for an expired account, whose data would lapse unused.</summary>
     public static bool LacksTime(FleetUser user, ChangeUsers change, long nowUnixMs) =>
-        change is { Purchase: not Purchase.Unspecified, AddMs: <= 0 } && user.IsExpired(nowUnixMs);
+        change is { Purchase: Purchase.Renewal or Purchase.TopUp, AddMs: <= 0 } && user.IsExpired(nowUnixMs);
 
     /// <summary>The user after a change, which may be a purchase.</summary>
     public static FleetUser Apply(FleetData fleet, FleetUser user, ChangeUsers change, long nowUnixMs)
     {
-        if (change.Purchase is not (Purchase.Renewal or Purchase.TopUp) || !AreEnabled(fleet))
+        if (change.Purchase is not (Purchase.Renewal or Purchase.TopUp or Purchase.Refund) || !AreEnabled(fleet))
         {
             return UserChanges.Apply(user, change, nowUnixMs);
         }
@@ -27,26 +27,50 @@ internal static class Purchases
             return user;
         }
 
-        FleetUser paid =
-            change.Purchase is Purchase.Renewal
-                ? Renew(user, change.AddBytes, fleet.Traffic, nowUnixMs)
-                : WithTopUp(user, Sum(Quota.TopUp(user, nowUnixMs), change.AddBytes), nowUnixMs);
+        ulong topUp = Quota.TopUp(user, nowUnixMs);
+        FleetUser paid = change.Purchase switch
+        {
+            Purchase.Renewal => Renew(user, change.AddBytes, fleet.Traffic, nowUnixMs),
+            Purchase.TopUp => WithTopUp(user, Sum(topUp, change.AddBytes), nowUnixMs),
+            _ => WithTopUp(user, topUp - Math.Min(topUp, change.AddBytes), nowUnixMs),
+        };
         return UserChanges.Apply(paid, new ChangeUsers { AddMs = change.AddMs }, nowUnixMs);
     }
 
-    /// <summary>The user with a top-up of this size for the present period. An unlimited user has none.</summary>
-    public static FleetUser WithTopUp(FleetUser user, ulong bytes, long nowUnixMs) =>
-        user.QuotaBytes == 0 || bytes == 0
-            ? user with
+    /// <summary>The user whose hold ends now. The present quota period lasts for a whole interval from this moment.</summary>
+    public static FleetUser StartPrepaidPeriod(FleetUser user, long nowUnixMs)
+    {
+        FleetUser started = user.Activated(nowUnixMs);
+        if (user.ResetDays > 0)
+        {
+            (long period, long interval) = (Quota.PeriodAt(user, nowUnixMs), user.ResetDays * TimeSpan.MillisecondsPerDay);
+
+            // An early renewal has made the period longer than one interval.
+            long intervals = (Quota.NextReset(user, nowUnixMs) - nowUnixMs + interval - 1) / interval;
+            started = started with
             {
-                TopUpBytes = 0,
-                TopUpUntilUnixMs = 0,
-            }
+                CountedFromUnixMs = period,
+                UsedBytes = period == user.CountedFromUnixMs ? user.UsedBytes : 0,
+                FirstResetUnixMs = nowUnixMs + (intervals * interval),
+            };
+        }
+
+        return WithTopUp(started, Quota.TopUp(user, nowUnixMs), nowUnixMs);
+    }
+
+    /// <summary>The user with a top-up of this size for the present period, which a hold prolongs. An unlimited user has none.</summary>
+    public static FleetUser WithTopUp(FleetUser user, ulong bytes, long nowUnixMs)
+    {
+        bytes = user.QuotaBytes == 0 ? 0 : bytes;
+        long until = bytes == 0 || user.HoldMs > 0 ? 0 : Quota.NextReset(user, nowUnixMs);
+        return bytes == user.TopUpBytes && until == user.TopUpUntilUnixMs
+            ? user
             : user with
             {
                 TopUpBytes = bytes,
-                TopUpUntilUnixMs = Quota.NextReset(user, nowUnixMs),
+                TopUpUntilUnixMs = until,
             };
+    }
 
     /// <summary>The sum of two sizes, up to the largest that other programs can read.</summary>
     public static ulong Sum(ulong one, ulong other) => (ulong)UInt128.Min((UInt128)one + other, long.MaxValue);

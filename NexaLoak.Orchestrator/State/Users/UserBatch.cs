@@ -100,7 +100,8 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
             }
         }
 
-        _saved[user.Name] = user with { RuleTags = before?.RuleTags ?? "" };
+        string ruleTags = before?.RuleTags ?? "";
+        _saved[user.Name] = user.RuleTags == ruleTags ? user : user with { RuleTags = ruleTags };
         return null;
     }
 

@@ -117,6 +117,7 @@ public sealed class UserChatTests
     [TestCase("add x 30d 60d", "unclear where the name ends")]
     [TestCase("add x 30d expires=1d", "given twice")]
     [TestCase("add x -3d", "is not a duration")]
+    [TestCase("add x -3GB", "is not a duration")]
     [TestCase("add x qouta=5GB", "'qouta' is unknown")]
     [TestCase("users page=0", "from 1 to")]
     [TestCase("extend x", "Say how much")]

@@ -94,6 +94,44 @@ internal sealed class PurchaseTests
         Assert.That((Left(fleet, Start + (19 * Day)), Left(fleet, Start + (20 * Day))), Is.EqualTo((110L, 100L)));
     }
 
+    [Test]
+    public void A_second_renewal_can_be_taken_back()
+    {
+        CountingFleet fleet = Sell(resetDays: 0);
+        fleet.Pass(70);
+        fleet.Send(ForAnna(new() { Purchase = Purchase.Renewal, AddMs = 30 * Day }), Start + 1);
+        fleet.Send(ForAnna(new() { Purchase = Purchase.Renewal, AddMs = 30 * Day }), Start + 2);
+
+        fleet.Send(ForAnna(new() { AddMs = -30 * Day }), Start + 3);
+        fleet.Send(ForAnna(new() { Purchase = Purchase.Refund, AddBytes = 100 }), Start + 4);
+
+        Assert.That((fleet.Anna.ExpiresUnixMs, Left(fleet, Start + Day)), Is.EqualTo((Start + (60 * Day), 130L)));
+    }
+
+    [Test]
+    public void A_prepaid_period_has_one_quota_and_its_top_up_from_the_first_use([Values(0, 20, 50)] int daysOnHold)
+    {
+        const long Megabyte = (long)FirstUse.Bytes;
+        long firstUse = Start + (daysOnHold * Day) + Hour;
+        CountingFleet fleet = Sell(resetDays: 30);
+        fleet.Send(
+            ForAnna(
+                new()
+                {
+                    Patch = new() { HoldMs = 60 * Day, QuotaBytes = 100 * Megabyte },
+                }
+            )
+        );
+        fleet.Send(ForAnna(new() { Purchase = Purchase.TopUp, AddBytes = 10 * Megabyte }));
+
+        fleet.Pass(30 * Megabyte, firstUse);
+
+        Assert.That(
+            (Left(fleet, firstUse), Left(fleet, firstUse + (30 * Day) - 1), Left(fleet, firstUse + (30 * Day))),
+            Is.EqualTo((80 * Megabyte, 80 * Megabyte, 100 * Megabyte))
+        );
+    }
+
     [TestCase(Purchase.Renewal)]
     [TestCase(Purchase.TopUp)]
     public void Unlimited_data_stays_unlimited(Purchase purchase)

@@ -66,7 +66,8 @@ public sealed class TypedInputTests
             "-3d|−3 days|- ۳d".Split('|').Select(TypedExtension.Read),
             Is.All.EqualTo(new TypedExtension(TimeSpan.FromDays(-3), null))
         );
-        Assert.That("-3|-1GB|-3d 1GB|1GB -3d|--3d|-0d".Split('|').Select(TypedExtension.Read), Is.All.Null);
+        Assert.That(TypedExtension.Read("-1GB"), Is.EqualTo(new TypedExtension { TakenBytes = 1 << 30 }));
+        Assert.That("-|-3|-3m|-0GB|-1GB 3d|-3d 1GB|1GB -3d|--3d|-0d".Split('|').Select(TypedExtension.Read), Is.All.Null);
     }
 
     [TestCase("Monthly", 0u, 1u)]

@@ -152,6 +152,11 @@ public sealed class UserAdministrationTests
         Assert.That((string?)(await SendAsync("GET", "users/lapsed"))["state"], Is.EqualTo("expired"));
         Assert.That(await RunAsync("bulk extend lapsed --by 30d --renew --yes"), Is.EqualTo("1 user was given a new period: lapsed."));
         Assert.That(await RunAsync("extend lapsed 10GB --top-up"), Does.Contain("lapsed: on").And.Contain("0 B of 50 GB"));
+        Assert.That(await RunAsync("extend lapsed -4GB", exitCode: 1), Does.Contain("Only a top-up can take data back"));
+        Assert.That(await RunAsync("extend lapsed -4GB --renew", exitCode: 1), Does.Contain("Only a top-up can take data back"));
+        Assert.That(await RunAsync("extend lapsed -4GB --top-up"), Does.Contain("0 B of 46 GB"));
+        Assert.That(await RunAsync("bulk extend lapsed --by -90GB --top-up --yes"), Does.Contain("less extra data: lapsed."));
+        Assert.That(await RunAsync("show lapsed"), Does.Contain("0 B of 40 GB"));
     }
 
     [Test]

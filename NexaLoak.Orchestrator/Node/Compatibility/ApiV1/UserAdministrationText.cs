@@ -64,6 +64,7 @@ internal static class UserAdministrationText
         {
             "extend" => "extended",
             "shorten" => "shortened",
+            "refund" => "left with less extra data",
             "edit" => "changed",
             "reset" => "reset to zero usage",
             "delete" => "removed",
@@ -82,6 +83,7 @@ internal static class UserAdministrationText
             "extend" => "unlimited already",
             ExtendUserRequest.Renewal => "expired, and no time was given",
             ExtendUserRequest.TopUp => "expired or unlimited",
+            "refund" => "no top-up or carried data",
             _ => "nothing to change",
         };
         return (result.Matched == 0 ? "No user matches the selection" : $"{Plural.Of(result.Changed, "user")} {verb} {done}")

@@ -70,7 +70,7 @@ internal static class UserChatCommands
         (string name, string typed) = NameWithTerms.Read(arguments.Subject, mayEndInNumber: arguments.Options.Count > 0);
         TypedExtension terms =
             typed.Length == 0 ? default
-            : TypedExtension.Read(typed) is { Time: null or { Ticks: > 0 } } read ? read
+            : TypedExtension.Read(typed) is { Time: null or { Ticks: > 0 }, TakenBytes: null } read ? read
             : throw OperatorException.Invalid($"'{FleetRules.ToText(typed)}' is not a duration or a size. Use terms such as 30d 50GB.");
         if (
             (terms.Time is { } time && !arguments.Options.TryAdd("expires", FormattableString.Invariant($"{time.TotalMinutes}min")))

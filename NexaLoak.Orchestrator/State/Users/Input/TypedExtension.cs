@@ -7,17 +7,22 @@ internal readonly record struct TypedExtension(TimeSpan? Time, ulong? Bytes)
 {
     /// <summary>Follows the text that could not be read.</summary>
     public const string Problem =
-        "is not a duration or an amount of data. Use a value such as 30d, 3mo, 10GB, or 30d 10GB. To take time back, give only -3d.";
+        "is not a duration or an amount of data. Use a value such as 30d, 3mo, 10GB, or 30d 10GB. To take back, give only -3d or -10GB.";
 
     // Whoever types "3m" here means months rather than megabytes.
     private const int MinBareMegabytes = 50;
 
-    /// <summary>Reads "30d", "+10 GB", both in any order, or "-3d"; <c>null</c> for anything else.</summary>
+    /// <summary>The data to take back.</summary>
+    public ulong? TakenBytes { get; init; }
+
+    /// <summary>Reads "30d", "+10 GB", both in any order, "-3d" or "-10GB"; <c>null</c> for anything else.</summary>
     public static TypedExtension? Read(string typed)
     {
         if (TypedText.Normalize(typed) is ['-' or '−' or '–', .. var rest])
         {
-            return TypedDuration.Read(rest) is { } time ? new TypedExtension(-time, null) : null;
+            return TypedDuration.Read(rest) is { } time ? new TypedExtension(-time, null)
+                : Read("", rest) is { Bytes: { } bytes } ? new TypedExtension { TakenBytes = bytes }
+                : null;
         }
 
         string[] words = TypedText.Normalize(typed).Split([", ", " ", "+"], StringSplitOptions.RemoveEmptyEntries);

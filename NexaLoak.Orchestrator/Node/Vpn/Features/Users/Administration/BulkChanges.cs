@@ -54,7 +54,10 @@ internal static class BulkChanges
 
         return Describe(request, matched, changed, context) with
         {
-            Action = change.AddMs < 0 ? "shorten" : request.Kind ?? request.Action,
+            Action =
+                change.AddMs < 0 ? "shorten"
+                : change.Purchase is Purchase.Refund ? "refund"
+                : request.Kind ?? request.Action,
             Impact = impact,
             Notice = request.Action is "delete" or "disable" ? UnmanagedAccess.WarnOf(fleet, changed) : null,
             DeviceWarnings = context.Get<DeviceLimitGaps>().For(request.MaxDevices, fleet),

@@ -14,6 +14,10 @@ internal static class ChangeMapping
     private static readonly Message NotDuration = Message.Of("not_duration", $"{TypedDuration.Problem}");
     private static readonly Message NotExpiry = Message.Of("not_expiry", $"{TypedExpiry.Problem}");
     private static readonly Message NotExtension = Message.Of("not_extension", $"{TypedExtension.Problem}");
+    private static readonly Message NotRefundable = Message.Of(
+        "not_refundable",
+        $"Only a top-up can take data back. Choose a top-up (--top-up), or edit the quota."
+    );
     private static readonly Message NotSchedule = Message.Of("not_schedule", $"{ResetSchedule.Problem}");
     private static readonly Message NotSize = Message.Of("not_size", $"{ByteSize.Problem}");
 
@@ -49,10 +53,15 @@ internal static class ChangeMapping
         return change;
     }
 
-    /// <summary>The change that adds time, data or both, or takes time back. With a kind, it is a renewal or a top-up.</summary>
+    /// <summary>The change that adds time, data or both, or takes one back. With a kind, it is a renewal or a top-up.</summary>
     public static ChangeUsers ForExtension(double? days, ulong? bytes, string? by, string? kind)
     {
         ChangeUsers change = ForExtension(days, bytes, by);
+        if (change.Purchase is Purchase.Refund)
+        {
+            return kind is ExtendUserRequest.TopUp ? change : throw OperatorException.Invalid(NotRefundable);
+        }
+
         change.Purchase = kind switch
         {
             null => Purchase.Unspecified,
@@ -74,6 +83,16 @@ internal static class ChangeMapping
             if (typed.Time is { Ticks: < 0 } taken)
             {
                 return new ChangeUsers { Patch = new PatchUser(), AddMs = (long)taken.TotalMilliseconds };
+            }
+
+            if (typed.TakenBytes is { } refund)
+            {
+                return new ChangeUsers
+                {
+                    Patch = new PatchUser(),
+                    AddBytes = refund,
+                    Purchase = Purchase.Refund,
+                };
             }
 
             (days, bytes) = (typed.Time?.TotalDays, typed.Bytes);
