@@ -1,8 +1,10 @@
+using System.Collections.Concurrent;
 using System.ComponentModel.DataAnnotations;
 using NUnit.Framework;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node;
+using Raft.Core.Node.Identity;
 using Raft.Core.Node.Recovery;
 using Raft.Core.Storage;
 
@@ -89,6 +91,37 @@ internal sealed class FounderPollTests
     }
 
     [Test]
+    public async Task A_wiped_founder_learns_of_its_loss_after_a_late_message_to_its_former_storage()
+    {
+        await using NodeCluster cluster = await RunningAsync();
+        await StopAllAsync(cluster);
+        var sent = new ConcurrentQueue<Message>();
+        cluster.Tamper = message =>
+        {
+            sent.Enqueue(message);
+            return message;
+        };
+        StartEmpty(cluster, One, Two);
+        cluster.Start(Three, configuration: Founders);
+        await Eventually.Holds(() => sent.Any(IsLate), "node 1 assumes that node 3 has its roster");
+        await AllNameTheRemedyAsync(cluster);
+        await cluster.StopAsync(Three);
+        Message late = sent.Last(IsLate);
+
+        cluster.Tamper = message => message.From == Three ? late : null;
+        StartEmpty(cluster, Three);
+        await Eventually.Holds(() => cluster[Three].Status.ClusterIdentity != 0, "the late message arrives before any answer");
+        cluster.Tamper = message => message;
+
+        await AllNameTheRemedyAsync(cluster);
+
+        static bool IsLate(Message message) =>
+            message.From == One
+            && message.To == Three
+            && IdentityRecord.Decode(message.Identity.Span) is { Roster: null, Cluster.IsNone: false };
+    }
+
+    [Test]
     public async Task A_founder_that_never_had_a_leader_still_recognizes_a_wiped_one()
     {
         await using NodeCluster cluster = Create();
@@ -112,12 +145,13 @@ internal sealed class FounderPollTests
     public async Task A_founder_asks_all_again_when_another_is_wiped_during_its_poll()
     {
         await using NodeCluster cluster = Create();
-        cluster.Tamper = message =>
-            message is { Type: MessageType.HeartbeatResponse, Term: 0 }
-            && !(message.From == Three && message.To == One && message.LogIndex > 1)
-                ? message
-                : null;
+
+        // Node 2 answers before it bootstraps. A later answer would bring its roster, from which node 3 would learn of its loss.
+        cluster.Tamper = message => message.LogIndex <= FounderPoll.Question || (message.From, message.To) == (Two, One) ? message : null;
         StartEmpty(cluster, One, Two, Three);
+        await Eventually.Holds(() => cluster[One].Status.AwaitedFounders.SequenceEqual([Three]), "node 2 has answered node 1");
+        cluster.Tamper = message =>
+            message is { Type: MessageType.HeartbeatResponse, Term: 0 } && !(message.To == One && message.LogIndex > 1) ? message : null;
         await Eventually.Holds(
             () =>
                 cluster[One].Status.AwaitedFounders.SequenceEqual([Three])

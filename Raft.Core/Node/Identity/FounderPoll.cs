@@ -30,7 +30,7 @@ internal sealed class FounderPoll
     public FounderPoll(RaftCore core, OwnIdentity own, Action<Message> send)
     {
         (_core, _own, _send) = (core, own, send);
-        _isOpen = !own.Founders.IsEmpty && CanBootstrap;
+        _isOpen = !own.Founders.IsEmpty && IsEmpty;
         if (_isOpen)
         {
             AwaitAll();
@@ -43,7 +43,7 @@ internal sealed class FounderPoll
 
     private ulong Token => unchecked(_own.Storage + _round);
 
-    private bool CanBootstrap => _core is { Term: 0, LastLogId.Index: 0, IsRejoining: false } && _own.Cluster.IsNone;
+    private bool IsEmpty => _core is { Term: 0, LastLogId.Index: 0, IsRejoining: false };
 
     /// <summary>Answers a question, or records an answer.</summary>
     /// <param name="notice">Any identity notice.</param>
@@ -91,7 +91,7 @@ internal sealed class FounderPoll
     /// <returns>True when this call bootstrapped the node.</returns>
     public bool Tick()
     {
-        if (!_isOpen || !CanBootstrap)
+        if (!_isOpen || !IsEmpty)
         {
             Close();
             return false;
@@ -104,6 +104,13 @@ internal sealed class FounderPoll
 
         if (_awaited.Length > 0)
         {
+            return false;
+        }
+
+        // A node that knows a cluster's ID asks only to learn of its loss: a late message may have brought the ID without the roster.
+        if (!_own.Cluster.IsNone)
+        {
+            Close();
             return false;
         }
 
