@@ -29,7 +29,7 @@ internal sealed class ReserveProbeTests
 
         Assert.That(await AskAsync(tcp, "tcp", ""), Is.True);
         Assert.That(await AskAsync(udp, "hysteria", Password), Is.True);
-        Assert.That(await AskAsync(udp, "hysteria", "another"), Is.False);
+        Assert.That(await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => AskAsync(udp, "hysteria", "another"))), Is.All.False);
         await engine.StopAsync();
         Assert.That(await AskAsync(tcp, "tcp", ""), Is.False);
         Assert.That(await AskAsync(udp, "hysteria", Password), Is.False);

@@ -18,6 +18,7 @@ internal sealed class ReserveProbe(TimeProvider time) : IReserveProbe
     private const int QuicPacketBytes = 1200;
     private const int Packets = 3;
     private const int SaltBytes = 8;
+    private const byte ConnectionIdBytes = 8;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(4);
 
@@ -39,12 +40,20 @@ internal sealed class ReserveProbe(TimeProvider time) : IReserveProbe
         try
         {
             await socket.ConnectAsync(port, either.Token);
+            byte[] id = RandomNumberGenerator.GetBytes(ConnectionIdBytes);
             for (int sent = 0; sent < Packets; sent++)
             {
-                await socket.SendAsync(Obfuscate(VersionRequest(), password), either.Token);
+                await socket.SendAsync(Obfuscate(VersionRequest(id), password), either.Token);
             }
 
-            await socket.ReceiveAsync(new byte[QuicPacketBytes], either.Token);
+            // A server with another password reads random bytes, and answers those too when they happen to look like a request.
+            byte[] reply = new byte[QuicPacketBytes];
+            int length;
+            do
+            {
+                length = await socket.ReceiveAsync(reply, either.Token);
+            } while (!IsVersionList(Deobfuscate(reply[..length], password), id));
+
             return true;
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
@@ -54,26 +63,33 @@ internal sealed class ReserveProbe(TimeProvider time) : IReserveProbe
         }
     }
 
-    // A long header with the version, a destination connection ID of eight random bytes, and an empty source connection ID.
-    private static byte[] VersionRequest()
+    // A long header with the version, a destination connection ID, and an empty source connection ID.
+    private static byte[] VersionRequest(byte[] id)
     {
-        byte[] start = [0xc0, 0x1a, 0x2a, 0x3a, 0x4a, 8, .. RandomNumberGenerator.GetBytes(8), 0];
+        byte[] start = [0xc0, 0x1a, 0x2a, 0x3a, 0x4a, ConnectionIdBytes, .. id, 0];
         return [.. start, .. RandomNumberGenerator.GetBytes(QuicPacketBytes - start.Length)];
     }
+
+    // RFC 9000, section 17.2.1: the version is 0, and the connection IDs are swapped.
+    private static bool IsVersionList(byte[] packet, byte[] id) =>
+        packet is [_, 0, 0, 0, 0, 0, ConnectionIdBytes, .. var rest] && rest.AsSpan().StartsWith(id);
 
     // Salamander sends a salt, and the packet XORed with the BLAKE2b-256 hash of the password and that salt.
     private static byte[] Obfuscate(byte[] packet, string password)
     {
-        if (password.Length == 0)
-        {
-            return packet;
-        }
-
         byte[] salt = RandomNumberGenerator.GetBytes(SaltBytes);
+        return password.Length == 0 ? packet : [.. salt, .. Xor(packet, password, salt)];
+    }
+
+    private static byte[] Deobfuscate(byte[] packet, string password) =>
+        password.Length == 0 ? packet : [.. Xor(packet.Skip(SaltBytes), password, packet.Take(SaltBytes))];
+
+    private static IEnumerable<byte> Xor(IEnumerable<byte> packet, string password, IEnumerable<byte> salt)
+    {
         var hash = new Blake2bDigest(256);
         byte[] key = new byte[hash.GetDigestSize()];
         hash.BlockUpdate([.. Encoding.UTF8.GetBytes(password), .. salt]);
         hash.DoFinal(key);
-        return [.. salt, .. packet.Select((value, index) => (byte)(value ^ key[index % key.Length]))];
+        return packet.Select((value, index) => (byte)(value ^ key[index % key.Length]));
     }
 }
