@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Health;
 
 namespace NexaLoak.Orchestrator.Features.Edge;
 
@@ -26,7 +27,7 @@ internal static class EdgeOperations
 
     /// <summary>Why a server runs no proxy. One that has just joined learns its role from the fleet, and then restarts in it.</summary>
     public static OperatorException ExplainAbsence(FleetData fleet, string self) =>
-        fleet.Nodes.GetValueOrDefault(self) is { IsEntry: false }
+        fleet.FindServer(self) is { Role: not ServerRole.Entry }
             ? new OperatorException(
                 "This server is not an edge proxy. Run this on an entry server, or on a voter with 'edge.listen' in its configuration."
             )
