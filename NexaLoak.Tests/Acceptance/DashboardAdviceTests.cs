@@ -111,6 +111,14 @@ public sealed class DashboardAdviceTests
     private async Task FollowAsync(string problem, string button)
     {
         await ReportsAsync(problem);
+
+        // On the other pages, a phone shows the warning as one line that leads to the overview.
+        if (await _page.ReadAsync($"{Verdict}.querySelector('.more') !== null") == "true")
+        {
+            await _page.TapAsync("Overview", card: "verdict");
+            await _page.WaitAsync($"{Verdict}.querySelector('.more') === null");
+        }
+
         await _page.ReadAsync($"{Verdict}.querySelector('details')?.toggleAttribute('open', true)");
         await _page.TapAsync(button, card: "verdict");
         _world.Report($"{problem}: {button}");
