@@ -105,8 +105,12 @@ internal sealed class PipedProcess : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => _input.Write(buffer, offset, count);
 
-    public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
-        _input.WriteAsync(buffer, cancellationToken);
+    /// <summary>
+    /// Like a socket that its peer has just closed, this accepts bytes that the process no longer reads. The caller then finds the end of
+    /// the output, after which an HTTP client repeats its request on a new connection.
+    /// </summary>
+    public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) =>
+        await TryWriteAsync(buffer, cancellationToken);
 
     /// <summary>Does nothing, because writes are not buffered.</summary>
     public override void Flush() { }
@@ -140,17 +144,26 @@ internal sealed class PipedProcess : Stream
         byte[] buffer = new byte[1 << 16];
         while (await part.ReadAsync(buffer, cancellationToken) is > 0 and int count)
         {
-            try
+            if (!await TryWriteAsync(buffer.AsMemory(0, count), cancellationToken))
             {
-                await WriteAsync(buffer.AsMemory(0, count), cancellationToken);
-            }
-            catch (IOException)
-            {
-                // The process has stopped reading. Its exit code tells whether that is a failure.
                 return false;
             }
         }
 
         return true;
+    }
+
+    private async Task<bool> TryWriteAsync(ReadOnlyMemory<byte> bytes, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _input.WriteAsync(bytes, cancellationToken);
+            return true;
+        }
+        catch (IOException)
+        {
+            // The process has stopped reading. Its output and exit code tell whether that is a failure.
+            return false;
+        }
     }
 }
