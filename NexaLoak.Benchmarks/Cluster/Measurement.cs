@@ -18,7 +18,7 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
     private readonly List<Sample> _samples = [];
     private readonly Random _random = new(1);
 
-    /// <summary>Measurements that failed in every attempt.</summary>
+    /// <summary>Measurements that failed in every attempt, or ended with wrong values.</summary>
     public int Failures { get; private set; }
 
     public async Task<IReadOnlyList<Sample>> RunAsync()
@@ -59,6 +59,12 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
                 }
 
                 return;
+            }
+            catch (InvalidDataException e)
+            {
+                // Another attempt could hide that a system loses writes.
+                Console.WriteLine($"  {e.Message}");
+                break;
             }
             catch (Exception e) when (e is InvalidOperationException or IOException or SocketException or HttpRequestException
                 or TimeoutException)

@@ -20,5 +20,8 @@ internal sealed class FloorCluster(ICluster processes) : ICluster
     public Task<Usage> UsageAsync() => processes.UsageAsync();
 
     /// <inheritdoc/>
+    public Task<Verification> VerifyAsync() => throw new NotSupportedException("The floor has no state.");
+
+    /// <inheritdoc/>
     public ValueTask DisposeAsync() => processes.DisposeAsync();
 }

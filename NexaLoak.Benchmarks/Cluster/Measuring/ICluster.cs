@@ -15,4 +15,7 @@ internal interface ICluster : IAsyncDisposable
     Task<LoadResult> LoadAsync(Row row, TimeSpan time);
 
     Task<Usage> UsageAsync();
+
+    /// <summary>Reads back a sample of the keys that the loads have written.</summary>
+    Task<Verification> VerifyAsync();
 }

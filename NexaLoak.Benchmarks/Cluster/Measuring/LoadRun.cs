@@ -13,21 +13,17 @@ internal sealed class LoadRun(string system, ICluster cluster, Row row) : IAsync
     public async Task WarmUpAsync(TimeSpan time)
     {
         await cluster.WriteOnceAsync();
-        _appliedAfterWarmUp = (await cluster.UsageAsync()).Applied + (await cluster.LoadAsync(row, time)).Answered;
+        _appliedAfterWarmUp = (await cluster.UsageAsync()).Applied + (await LoadAsync(time)).Answered;
     }
 
     public async Task AddSliceAsync(TimeSpan time)
     {
         _before ??= await cluster.UsageAsync();
-        LoadResult result = await cluster.LoadAsync(row, time);
-        _slices.Add(
-            result is { Failed: 0, Answered: > 0 }
-                ? result
-                : throw new InvalidOperationException($"{result.Failed} requests failed, and {result.Answered} succeeded.")
-        );
+        _slices.Add(await LoadAsync(time));
     }
 
     /// <summary>The percentiles are the medians of those of the slices.</summary>
+    /// <exception cref="InvalidDataException">The cluster has lost acknowledged writes.</exception>
     public async Task<Sample> FinishAsync(int round)
     {
         Usage used = await cluster.UsageAsync() - (_before ?? throw new InvalidOperationException("Nothing was measured."));
@@ -36,6 +32,7 @@ internal sealed class LoadRun(string system, ICluster cluster, Row row) : IAsync
         {
             double expected = _appliedAfterWarmUp + count;
             await Poll.UntilAsync("all acknowledged writes to be applied", async () => (await cluster.UsageAsync()).Applied >= expected);
+            (await cluster.VerifyAsync()).RequireSuccess(system);
         }
 
         return new Sample(
@@ -56,4 +53,12 @@ internal sealed class LoadRun(string system, ICluster cluster, Row row) : IAsync
     }
 
     public ValueTask DisposeAsync() => cluster.DisposeAsync();
+
+    private async Task<LoadResult> LoadAsync(TimeSpan time)
+    {
+        LoadResult result = await cluster.LoadAsync(row, time);
+        return result is { Failed: 0, Answered: > 0 }
+            ? result
+            : throw new InvalidOperationException($"{result.Failed} requests failed, and {result.Answered} succeeded.");
+    }
 }

@@ -10,6 +10,7 @@ internal sealed class ProcessCluster : ICluster
 {
     private readonly List<NodeProcess> _nodes = [];
     private readonly List<DelayProxy> _proxies = [];
+    private NodeProcess? _client;
 
     /// <inheritdoc/>
     public double PeakMemory => _nodes.Max(static node => node.PeakMemory);
@@ -46,7 +47,14 @@ internal sealed class ProcessCluster : ICluster
     public Task WriteOnceAsync() => WriteOnceAsync(_nodes);
 
     /// <inheritdoc/>
-    public async Task<LoadResult> LoadAsync(Row row, TimeSpan time) => await LoadAsync(await LeaderAsync(), row, time);
+    public async Task<LoadResult> LoadAsync(Row row, TimeSpan time) => await LoadAsync(await ClientAsync(), row, time);
+
+    /// <inheritdoc/>
+    public async Task<Verification> VerifyAsync()
+    {
+        double[] result = await (await ClientAsync()).AskAsync("verify").WaitAsync(Poll.Timeout);
+        return new Verification((int)result[0], (int)result[1]);
+    }
 
     /// <inheritdoc/>
     public async Task<Usage> UsageAsync()
@@ -108,6 +116,13 @@ internal sealed class ProcessCluster : ICluster
         NodeProcess? leader = null;
         await Poll.UntilAsync("a leader", async () => (leader = await FindAsync(_nodes, "leads")) is not null);
         return leader!;
+    }
+
+    /// <summary>All loads run in one process, because only it knows which writes were acknowledged.</summary>
+    private async Task<NodeProcess> ClientAsync()
+    {
+        NodeProcess leader = await LeaderAsync();
+        return (_client ??= leader) == leader ? leader : throw new InvalidOperationException("The leader has changed.");
     }
 
     private string AddProxy(string target, int roundTrip)

@@ -36,16 +36,20 @@ internal sealed class EtcdService(string program, string version) : Service
             "--quota-backend-bytes=8589934592",
         ];
 
-    public override (string Path, byte[] Body) WriteRequest(string key)
+    public override (string Path, byte[] Body) WriteRequest(string key, string value)
     {
         // A PutRequest in a gRPC frame. Each length fits one byte.
-        byte[] message = Encoding.ASCII.GetBytes($"\x0a{(char)key.Length}{key}\x12{(char)KeySequence.Value.Length}{KeySequence.Value}");
+        byte[] message = Encoding.ASCII.GetBytes($"\x0a{(char)key.Length}{key}\x12{(char)value.Length}{value}");
         return ("/etcdserverpb.KV/Put", [0, 0, 0, 0, (byte)message.Length, .. message]);
     }
 
-    public override Task FillAsync(HttpClient http, string url, IEnumerable<string> keys) =>
+    public override Task FillAsync(HttpClient http, string url, int keys) =>
         Parallel.ForEachAsync(
-            keys.Select(static key => $$"""{"requestPut":{{PutJson(key)}}}""").Chunk(MaxPutsPerTransaction),
+            Enumerable
+                .Range(0, keys)
+                .Select(Write.Initial)
+                .Select(static write => $$"""{"requestPut":{{PutJson(write.Name, write.Text)}}}""")
+                .Chunk(MaxPutsPerTransaction),
             new ParallelOptions { MaxDegreeOfParallelism = 16 },
             async (puts, _) => await PostAsync(http, $"{url}/v3/kv/txn", $$"""{"success":[{{string.Join(',', puts)}}]}""")
         );
@@ -56,13 +60,19 @@ internal sealed class EtcdService(string program, string version) : Service
         return (string?)status["leader"] == (string?)status["header"]!["member_id"];
     }
 
-    public override async Task<double> WriteAsync(HttpClient http, string url, string key)
+    public override async Task<double> WriteAsync(HttpClient http, string url, string key, string value)
     {
-        JsonNode reply = await PostAsync(http, $"{url}/v3/kv/put", PutJson(key));
+        JsonNode reply = await PostAsync(http, $"{url}/v3/kv/put", PutJson(key, value));
         return double.Parse((string)reply["header"]!["revision"]!, CultureInfo.InvariantCulture);
     }
 
-    private static string PutJson(string key) => $$"""{"key":"{{Base64(key)}}","value":"{{Base64(KeySequence.Value)}}"}""";
+    public override async Task<string?> ReadAsync(HttpClient http, string url, string key)
+    {
+        JsonNode reply = await PostAsync(http, $"{url}/v3/kv/range", $$"""{"key":"{{Base64(key)}}"}""");
+        return (string?)reply["kvs"]?[0]!["value"] is { } value ? Encoding.ASCII.GetString(Convert.FromBase64String(value)) : null;
+    }
+
+    private static string PutJson(string key, string value) => $$"""{"key":"{{Base64(key)}}","value":"{{Base64(value)}}"}""";
 
     private static string Base64(string text) => Convert.ToBase64String(Encoding.ASCII.GetBytes(text));
 

@@ -14,8 +14,14 @@ namespace NexaLoak.Benchmarks.Cluster.Services;
 /// </summary>
 /// <param name="server">The server's address.</param>
 /// <param name="headers">Those of every request, beginning with <c>:method</c>.</param>
-/// <param name="next">Creates a request.</param>
-internal sealed class Http2Load(Uri server, (string Name, string Value)[] headers, Func<(string Path, byte[] Body)> next)
+/// <param name="writes">Supplies the writes, and learns which were acknowledged.</param>
+/// <param name="encode">Creates the request for a write.</param>
+internal sealed class Http2Load(
+    Uri server,
+    (string Name, string Value)[] headers,
+    WriteSequence writes,
+    Func<Write, (string Path, byte[] Body)> encode
+)
 {
     private const int FrameHeaderBytes = 9;
     private const int InitialWindow = 65_535;
@@ -32,7 +38,7 @@ internal sealed class Http2Load(Uri server, (string Name, string Value)[] header
     private readonly (string Name, string Value)[] _headers = [(":scheme", "http"), (":authority", server.Authority), .. headers];
     private readonly ArrayBufferWriter<byte> _output = new();
     private readonly ArrayBufferWriter<byte> _block = new();
-    private readonly Dictionary<int, (long SentAt, bool IsOk, bool HasBody)> _open = [];
+    private readonly Dictionary<int, (Write Write, long SentAt, bool IsOk, bool HasBody)> _open = [];
     private readonly LatencyHistogram _latencies = new();
     private int _nextStream = 1;
     private long _window = InitialWindow;
@@ -111,6 +117,7 @@ internal sealed class Http2Load(Uri server, (string Name, string Value)[] header
                 else if (request.IsOk && request.HasBody)
                 {
                     _latencies.Add(Stopwatch.GetElapsedTime(request.SentAt));
+                    writes.Acknowledge(request.Write);
                 }
                 else
                 {
@@ -134,7 +141,8 @@ internal sealed class Http2Load(Uri server, (string Name, string Value)[] header
 
     private void WriteRequest()
     {
-        (string path, byte[] body) = next();
+        Write write = writes.Next();
+        (string path, byte[] body) = encode(write);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(body.Length, MaxBodyBytes);
         _block.ResetWrittenCount();
         _block.Write([LiteralPath]);
@@ -156,7 +164,7 @@ internal sealed class Http2Load(Uri server, (string Name, string Value)[] header
             WriteFrame(FrameType.Data, EndStream, _nextStream, body);
         }
 
-        _open[_nextStream] = (Stopwatch.GetTimestamp(), false, false);
+        _open[_nextStream] = (write, Stopwatch.GetTimestamp(), false, false);
         _window -= body.Length;
         _nextStream += 2;
     }

@@ -19,13 +19,16 @@ internal abstract class Service : ISystem
     /// <summary>The program and arguments of a node, counted from 0.</summary>
     public abstract string[] CommandLine(ClusterSetup setup, int node, string clientUrl, string[] peerUrls);
 
-    public abstract (string Path, byte[] Body) WriteRequest(string key);
+    public abstract (string Path, byte[] Body) WriteRequest(string key, string value);
 
-    /// <summary>Creates the keys, unless the first write has done so.</summary>
-    public virtual Task FillAsync(HttpClient http, string url, IEnumerable<string> keys) => Task.CompletedTask;
+    /// <summary>Creates the keys with their initial values. A service with one key needs no preparation.</summary>
+    public virtual Task FillAsync(HttpClient http, string url, int keys) => Task.CompletedTask;
 
     public abstract Task<bool> LeadsAsync(HttpClient http, int node, string url);
 
     /// <summary>Writes a value, and returns the position that the service gave it. Each write advances the position by one.</summary>
-    public abstract Task<double> WriteAsync(HttpClient http, string url, string key);
+    public abstract Task<double> WriteAsync(HttpClient http, string url, string key, string value);
+
+    /// <summary>Reads a key linearizably. Returns <c>null</c> if it is missing.</summary>
+    public abstract Task<string?> ReadAsync(HttpClient http, string url, string key);
 }

@@ -20,4 +20,10 @@ internal sealed class TypedService(IReadOnlyList<string> command) : OwnService
         var arguments = new NodeArguments(setup.Folder, [node + 1], peers, setup.ElectionTimeout, Lease: false, peers, SnapshotEntries: 0);
         return [.. command, TypedNode.Service, $"{setup.Row.Keys}", clientUrl, .. arguments.Write()];
     }
+
+    public override async Task FillAsync(HttpClient http, string url, int keys)
+    {
+        using HttpResponseMessage response = await SendAsync(http, HttpMethod.Post, $"{url}/fill");
+        response.EnsureSuccessStatusCode();
+    }
 }

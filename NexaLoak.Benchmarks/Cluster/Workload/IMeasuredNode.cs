@@ -26,4 +26,7 @@ internal interface IMeasuredNode
 
     /// <summary>Reads key 0 linearizably. The first write of every cluster creates it.</summary>
     ValueTask<bool> ReadAsync();
+
+    /// <summary>The target of a load whose commands have this size.</summary>
+    IWriteTarget CreateTarget(int bytes) => new RawTarget(this, bytes);
 }

@@ -6,7 +6,7 @@ namespace NexaLoak.Benchmarks.Cluster.Workload;
 /// <summary>The state machine of every library: a hash map. A command is the new value, and its first two bytes are the key.</summary>
 internal sealed class KeyValueState
 {
-    public const int Keys = 10_000;
+    private const int Keys = 10_000;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<int, byte[]> _values = [];
@@ -16,10 +16,23 @@ internal sealed class KeyValueState
 
     public int Snapshots { get; private set; }
 
-    public static byte[] CreateCommand(uint sequence, byte[] value)
+    /// <summary>Commands that have no room for both a key and a value all go to key 0.</summary>
+    public static int KeysFor(int commandBytes) => commandBytes > sizeof(ushort) ? Keys : 1;
+
+    /// <summary>The key, then as many of the number's bytes as fit, then the rest of the filler.</summary>
+    public static byte[] CreateCommand(Write write, byte[] filler)
     {
-        byte[] command = [.. value];
-        BinaryPrimitives.TryWriteUInt16LittleEndian(command, (ushort)(sequence % Keys));
+        byte[] command = [.. filler];
+        Span<byte> value = command;
+        if (KeysFor(command.Length) > 1)
+        {
+            BinaryPrimitives.WriteUInt16LittleEndian(command, (ushort)write.Key);
+            value = value[sizeof(ushort)..];
+        }
+
+        Span<byte> number = stackalloc byte[sizeof(long)];
+        BinaryPrimitives.WriteInt64LittleEndian(number, write.Number);
+        number[..Math.Min(number.Length, value.Length)].CopyTo(value);
         return command;
     }
 
@@ -27,7 +40,7 @@ internal sealed class KeyValueState
     {
         lock (_lock)
         {
-            int key = command.Length < sizeof(ushort) ? 0 : BinaryPrimitives.ReadUInt16LittleEndian(command);
+            int key = KeysFor(command.Length) > 1 ? BinaryPrimitives.ReadUInt16LittleEndian(command) : 0;
             ref byte[]? value = ref CollectionsMarshal.GetValueRefOrAddDefault(_values, key, out _);
             if (value?.Length != command.Length)
             {
@@ -44,6 +57,14 @@ internal sealed class KeyValueState
         lock (_lock)
         {
             return _values.ContainsKey(key);
+        }
+    }
+
+    public byte[]? Find(int key)
+    {
+        lock (_lock)
+        {
+            return _values.TryGetValue(key, out byte[]? value) ? [.. value] : null;
         }
     }
 

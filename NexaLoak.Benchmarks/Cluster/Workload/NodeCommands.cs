@@ -6,14 +6,18 @@ namespace NexaLoak.Benchmarks.Cluster.Workload;
 /// The main loop of a measured process: it answers each line of its input with a line of numbers, and exits when its input ends. The client
 /// runs in the process, as in an application that embeds a node.
 /// </summary>
-internal static class NodeCommands
+internal sealed class NodeCommands
 {
+    /// <summary>Every load continues the same sequence, so that no value repeats.</summary>
+    private (IWriteTarget Target, WriteSequence Sequence)? _writes;
+
     public static async Task ServeAsync(IReadOnlyList<IMeasuredNode> nodes)
     {
+        var commands = new NodeCommands();
         Console.WriteLine("started");
         while (await ReadLineAsync() is { } line)
         {
-            double[] answer = await AnswerAsync(line.Split(' '), nodes);
+            double[] answer = await commands.AnswerAsync(line.Split(' '), nodes);
             Console.WriteLine(string.Join(' ', answer.Select(static number => number.ToString(CultureInfo.InvariantCulture))));
         }
     }
@@ -22,7 +26,15 @@ internal static class NodeCommands
     private static Task<string?> ReadLineAsync() =>
         Task.Factory.StartNew(Console.ReadLine, default, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
-    private static async Task<double[]> AnswerAsync(string[] request, IReadOnlyList<IMeasuredNode> nodes)
+    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+
+    private static async Task<double[]> VerifyAsync(IWriteTarget target, WriteSequence sequence)
+    {
+        Verification result = await sequence.VerifyAsync(target.ReadAsync, target.ValueOf);
+        return [result.Keys, result.Wrong];
+    }
+
+    private async Task<double[]> AnswerAsync(string[] request, IReadOnlyList<IMeasuredNode> nodes)
     {
         IMeasuredNode node = nodes.FirstOrDefault(static node => node.Leads) ?? nodes[0];
         return request switch
@@ -30,6 +42,7 @@ internal static class NodeCommands
             ["leads"] => [node.Leads ? 1 : 0],
             ["try"] => [node.Leads && await node.WriteAsync(new byte[16]) ? 1 : 0],
             ["counts"] => [nodes.Sum(static node => node.Syncs), nodes.Sum(static node => node.Messages), node.Snapshots, node.Applied],
+            ["verify"] when _writes is var (target, sequence) => await VerifyAsync(target, sequence),
             [string verb, string bytes, string amount, string milliseconds] => await LoadAsync(
                 node,
                 verb,
@@ -41,23 +54,23 @@ internal static class NodeCommands
         };
     }
 
-    private static async Task<double[]> LoadAsync(IMeasuredNode node, string verb, int bytes, int amount, TimeSpan time)
+    private async Task<double[]> LoadAsync(IMeasuredNode node, string verb, int bytes, int amount, TimeSpan time)
     {
-        byte[] value = new byte[bytes];
-        new Random(1).NextBytes(value);
-        uint sequence = 0;
         LoadResult result = verb switch
         {
-            "write" => await ClosedLoop.RunAsync(Write, amount, time),
-            "rate" => await OpenLoop.RunAsync(Write, amount, time),
+            "write" => await ClosedLoop.RunAsync(CreateWriter(node, bytes), amount, time),
+            "rate" => await OpenLoop.RunAsync(CreateWriter(node, bytes), amount, time),
             "read" => await ClosedLoop.RunAsync(node.ReadAsync, amount, time),
             _ => throw new ArgumentException($"Unknown load '{verb}'.", nameof(verb)),
         };
         return [result.Answered, result.Seconds, result.P50, result.P99, result.Failed];
-
-        ValueTask<bool> Write() =>
-            node.WriteAsync(node.State is null ? value : KeyValueState.CreateCommand(Interlocked.Increment(ref sequence), value));
     }
 
-    private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
+    private Func<ValueTask<bool>> CreateWriter(IMeasuredNode node, int bytes)
+    {
+        IWriteTarget target = _writes?.Target ?? node.CreateTarget(bytes);
+        WriteSequence sequence = _writes?.Sequence ?? new WriteSequence(target.Keys);
+        _writes = (target, sequence);
+        return () => sequence.SendAsync(target);
+    }
 }

@@ -48,13 +48,6 @@ internal sealed class ClusterMethodTests
     }
 
     [Test]
-    public void The_writes_reach_every_key_before_one_repeats()
-    {
-        var keys = new KeySequence(10_000);
-        Assert.That(keys.All.Select(_ => keys.Next()).Order().ToArray(), Is.EqualTo(keys.All.Order().ToArray()));
-    }
-
-    [Test]
     public void Failover_is_compared_by_the_median_trial_and_less_is_better()
     {
         var row = new Row(RowKind.SilentFailOver);

@@ -18,28 +18,45 @@ internal sealed class ServiceMeasurementTests
     public async Task The_client_counts_only_responses_with_status_200_and_a_body()
     {
         ConcurrentQueue<string> received = [];
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
-        builder
-            .WebHost.UseKestrelCore()
-            .ConfigureKestrel(static server => server.Listen(IPAddress.Loopback, 0, static port => port.Protocols = HttpProtocols.Http2));
-        await using WebApplication application = builder.Build();
-        application.Run(async context =>
+        await using WebApplication application = await StartAsync(async context =>
         {
             using var body = new StreamReader(context.Request.Body);
             received.Enqueue($"{context.Request.Method} {context.Request.ContentType} {await body.ReadToEndAsync()}");
             context.Response.StatusCode = context.Request.Path == "/2" ? 503 : 200;
             await context.Response.WriteAsync(context.Request.Path == "/3" ? "" : "reply");
         });
-        await application.StartAsync();
 
         int sent = 0;
-        var client = new Http2Load(new Uri(application.Urls.Single()), [(":method", "PUT"), ("content-type", "text/plain")], () =>
+        var client = new Http2Load(new Uri(application.Urls.Single()), [(":method", "PUT"), ("content-type", "text/plain")], new(1), _ =>
             ($"/{++sent}", [.. "value"u8])
         );
         LoadResult result = client.Run(inFlight: 8, TimeSpan.FromMilliseconds(100));
 
         Assert.That((result.Answered, result.Failed), Is.EqualTo((sent - 2, 2)));
         Assert.That(received, Has.Count.EqualTo(sent).And.All.EqualTo("PUT text/plain value"));
+    }
+
+    [Test]
+    public async Task A_service_that_acknowledges_writes_without_storing_them_fails_the_check(
+        [Values(1, 100)] int keys,
+        [Values] bool stores
+    )
+    {
+        ConcurrentDictionary<string, string?> values = [];
+        await using WebApplication application = await StartAsync(context =>
+        {
+            values[context.Request.Path] = stores ? context.Request.Query["value"] : Write.Initial(0).Text;
+            return context.Response.WriteAsync("reply");
+        });
+        var writes = new WriteSequence(keys);
+        var client = new Http2Load(new Uri(application.Urls.Single()), [(":method", "PUT")], writes, static write =>
+            ($"/{write.Key}?value={write.Text}", [])
+        );
+        client.Run(inFlight: 8, TimeSpan.FromMilliseconds(100));
+
+        Verification result = await writes.VerifyAsync(key => Task.FromResult(values[$"/{key}"]), static write => write.Text);
+
+        Assert.That(result, Is.EqualTo(new Verification(values.Count, stores ? 0 : values.Count)));
     }
 
     [TestCase("exit 3", "exit code 3")]
@@ -61,5 +78,17 @@ internal sealed class ServiceMeasurementTests
         {
             File.Delete(log);
         }
+    }
+
+    private static async Task<WebApplication> StartAsync(RequestDelegate respond)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(static server => server.Listen(IPAddress.Loopback, 0, static port => port.Protocols = HttpProtocols.Http2));
+        WebApplication application = builder.Build();
+        application.Run(respond);
+        await application.StartAsync();
+        return application;
     }
 }

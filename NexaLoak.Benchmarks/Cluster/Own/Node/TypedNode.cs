@@ -14,10 +14,12 @@ using Raft.Transport.Grpc.Hosting;
 namespace NexaLoak.Benchmarks.Cluster.Own.Node;
 
 /// <summary>A node with a typed state machine, client sessions, and the default snapshots and checksums.</summary>
-internal sealed class TypedNode(IServiceProvider services, KeySequence keys) : IMeasuredNode
+internal sealed class TypedNode(IServiceProvider services, int keys) : IMeasuredNode, IWriteTarget
 {
     public const string Embedded = "typed";
     public const string Service = "typed-service";
+
+    private const int KeysPerFill = 10_000;
 
     private readonly IRaft _raft = services.GetRequiredService<IRaft>();
     private readonly RaftClient _client = services.GetRequiredService<RaftClient>();
@@ -36,6 +38,8 @@ internal sealed class TypedNode(IServiceProvider services, KeySequence keys) : I
 
     public long Messages => -1;
 
+    public int Keys => keys;
+
     /// <summary>Runs a node with the client in its process.</summary>
     public static async Task<int> RunAsync(string keys, NodeArguments arguments)
     {
@@ -46,7 +50,7 @@ internal sealed class TypedNode(IServiceProvider services, KeySequence keys) : I
         return 0;
     }
 
-    /// <summary>Runs a node that accepts the writes of the key-value sample.</summary>
+    /// <summary>Runs a node that has the HTTP interface of the key-value sample, and a route that creates all keys.</summary>
     public static async Task<int> ServeAsync(string keys, string url, NodeArguments arguments)
     {
         WebApplicationBuilder builder = OwnNode.CreateBuilder(arguments.Ids[0], arguments, tls: false, isTyped: true);
@@ -57,27 +61,59 @@ internal sealed class TypedNode(IServiceProvider services, KeySequence keys) : I
             options.Consensus = options.Consensus with { Priority = options.NodeId == 1 ? 100 : 0 }
         );
         await using WebApplication application = builder.Build();
-        application.MapPut("/kv/{key}", Of(application, keys).RespondAsync);
+        TypedNode node = Of(application, keys);
+        application.MapPut("/kv/{key}", node.PutAsync);
+        application.MapGet("/kv/{key}", node.GetAsync);
+        application.MapPost("/fill", _ => node.FillAsync());
         await application.RunAsync();
         return 0;
     }
 
-    /// <summary>Writes the next key. The raw command is not used.</summary>
-    public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> command) =>
-        await PutAsync(keys.Next(), KeySequence.Value).ConfigureAwait(false) > 0;
+    /// <summary>The first write of a cluster creates all keys. The raw command is not used.</summary>
+    public async ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> command)
+    {
+        await FillAsync();
+        return true;
+    }
 
-    public async ValueTask<bool> ReadAsync() => (await _store.ReadAsync(_raft).ConfigureAwait(false)).ContainsKey(keys.Next());
+    public async ValueTask<bool> ReadAsync() => await ReadAsync(0).ConfigureAwait(false) is not null;
+
+    public IWriteTarget CreateTarget(int bytes) => this;
+
+    public async ValueTask<bool> WriteAsync(Write write) => await ProposeAsync(new(write.Name, write.Text)).ConfigureAwait(false) > 0;
+
+    public Task<string?> ReadAsync(int key) => FindAsync(Write.NameOf(key));
+
+    public string ValueOf(Write write) => write.Text;
 
     private static TypedNode Of(WebApplication application, string keys) =>
-        new(application.Services, new KeySequence(int.Parse(keys, CultureInfo.InvariantCulture)));
+        new(application.Services, int.Parse(keys, CultureInfo.InvariantCulture));
 
-    /// <summary>The first write of a cluster creates all keys.</summary>
-    private Task<ulong> PutAsync(string key, string value) =>
-        _store.Commands.ProposeAsync(_client, new(key, value, Fill: _store.State.IsEmpty ? keys.Count : 0));
+    private static string KeyOf(HttpContext context) => (string)context.Request.RouteValues["key"]!;
 
-    private async Task RespondAsync(HttpContext context)
+    private Task<ulong> ProposeAsync(TypedStore.Put command) => _store.Commands.ProposeAsync(_client, command);
+
+    private async Task<string?> FindAsync(string key) =>
+        (await _store.ReadAsync(_raft).ConfigureAwait(false)).TryGetValue(key, out string? value) ? value : null;
+
+    private async Task FillAsync()
     {
-        ulong index = await PutAsync((string)context.Request.RouteValues["key"]!, context.Request.Query["value"]!);
+        for (int first = 0; first < keys; first += KeysPerFill)
+        {
+            await ProposeAsync(new("", "", new(first, Math.Min(KeysPerFill, keys - first))));
+        }
+    }
+
+    private async Task PutAsync(HttpContext context)
+    {
+        ulong index = await ProposeAsync(new(KeyOf(context), context.Request.Query["value"]!));
         await context.Response.WriteAsync(index.ToString(CultureInfo.InvariantCulture));
+    }
+
+    private async Task GetAsync(HttpContext context)
+    {
+        string? value = await FindAsync(KeyOf(context));
+        context.Response.StatusCode = value is null ? StatusCodes.Status404NotFound : StatusCodes.Status200OK;
+        await context.Response.WriteAsync(value ?? "");
     }
 }

@@ -5,22 +5,24 @@ using Values = System.Collections.Immutable.ImmutableDictionary<string, string>;
 
 namespace NexaLoak.Benchmarks.Cluster.Own.Node;
 
-/// <summary>The state machine of the quick start. It replies with the log index, and can create all keys with one command.</summary>
+/// <summary>The state machine of the quick start. It replies with the log index, and can create many keys with one command.</summary>
 internal sealed partial class TypedStore() : JsonStateMachine<Values, TypedStore.Put, ulong>(Values.Empty, Json.Default.Options)
 {
     public ulong LastIndex => LogIndex;
 
     protected override (Values, ulong) Apply(Values state, Put command) =>
-        (command.Fill == 0 ? state.SetItem(command.Key, command.Value) : Fill(command.Fill, command.Value), LogIndex);
+        (command.Fill is { } keys ? state.SetItems(InitialValues(keys)) : state.SetItem(command.Key, command.Value), LogIndex);
 
-    /// <summary>Each key gets its own copy of the value, as it would from a write.</summary>
-    private static Values Fill(int keys, string value) =>
-        Values.Empty.AddRange(new KeySequence(keys).All.Select(key => KeyValuePair.Create(key, new string(value))));
+    private static IEnumerable<KeyValuePair<string, string>> InitialValues(KeyRange keys) =>
+        Enumerable.Range(keys.First, keys.Count).Select(Write.Initial).Select(static write => KeyValuePair.Create(write.Name, write.Text));
 
+    internal sealed record KeyRange(int First, int Count);
+
+    /// <summary>With <paramref name="Fill"/>, the command creates those keys instead.</summary>
     internal sealed record Put(
         string Key,
         string Value,
-        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] int Fill = 0
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] KeyRange? Fill = null
     );
 
     [JsonSerializable(typeof(Values))]

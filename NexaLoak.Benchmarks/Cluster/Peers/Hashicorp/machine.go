@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-const keys = 10000
+const keys, keyBytes = 10000, 2
 
 // machine is the hash map of KeyValueState.cs. A command is the new value, and its first two bytes are the key.
 type machine struct {
@@ -25,12 +25,17 @@ func (m *machine) Apply(entry *raft.Log) interface{} {
 	return nil
 }
 
-func (m *machine) put(command []byte) {
-	var key uint16
-	if len(command) >= 2 {
-		key = binary.LittleEndian.Uint16(command)
+// keyOf is 0 for a command that has no room for both a key and a value.
+func keyOf(command []byte) uint16 {
+	if len(command) <= keyBytes {
+		return 0
 	}
 
+	return binary.LittleEndian.Uint16(command)
+}
+
+func (m *machine) put(command []byte) {
+	key := keyOf(command)
 	m.values[key] = append(m.values[key][:0], command...)
 }
 

@@ -3,18 +3,17 @@ package main
 
 import (
 	"bufio"
-	"encoding/binary"
 	"fmt"
 	"log"
-	"math/rand"
 	"os"
 	"strconv"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
 )
+
+var writes *writeSequence
 
 func main() {
 	var nodes []node
@@ -47,6 +46,8 @@ func answer(request []string, nodes []node) string {
 		node.state.lock.RLock()
 		defer node.state.lock.RUnlock()
 		return fmt.Sprint(counts(), " ", node.state.snapshots, node.state.applied)
+	case "verify":
+		return writes.verify()
 	case "write":
 		return closedLoop(writer(node, number(request[1])), number(request[2]), milliseconds(request[3]))
 	case "rate":
@@ -59,19 +60,13 @@ func answer(request []string, nodes []node) string {
 	panic("unknown request: " + request[0])
 }
 
+// writer continues the same sequence in every load, so that no value repeats.
 func writer(leader node, bytes int) func() bool {
-	value := make([]byte, bytes)
-	_, err := rand.New(rand.NewSource(1)).Read(value)
-	must(err)
-	var sequence uint32
-	return func() bool {
-		command := append([]byte(nil), value...)
-		if bytes >= 2 {
-			binary.LittleEndian.PutUint16(command, uint16(atomic.AddUint32(&sequence, 1)%keys))
-		}
-
-		return leader.Apply(command, 0).Error() == nil
+	if writes == nil {
+		writes = newWriteSequence(leader, bytes)
 	}
+
+	return writes.send
 }
 
 func milliseconds(text string) time.Duration { return time.Duration(number(text)) * time.Millisecond }
