@@ -42,7 +42,7 @@ internal static class ClusterBenchmark
     {
         try
         {
-            if (options.Picture is not null && options.Rows.All(static row => row.IsTime))
+            if (options.Picture is not null && !options.Rows.Any(static row => row.IsThroughput))
             {
                 throw new OperatorException("--picture draws throughput. Add 'writes', 'reads' or 'service' to --rows.");
             }

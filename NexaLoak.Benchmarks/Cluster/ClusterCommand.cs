@@ -25,6 +25,7 @@ internal static class ClusterCommand
         Option<int[]> rates = Numbers("--rates", "Writes per second in the rows 'latency'.", 1, 1_000_000, 2_000, 12_000);
         Option<int> rounds = Number("--rounds", "Runs of all selected rows. The results are their medians.", 1, 1000, 3);
         Option<int> seconds = Number("--seconds", "Duration of each measurement.", 1, 3600, 30);
+        Option<int> idle = Number("--idle-seconds", "Duration of the row 'idle'. It must include several checksums.", 1, 3600, 300);
         Option<int> trials = Number("--trials", "Silent leader failures per round. A quarter as many leaders are killed.", 1, 1000, 20);
         Option<int> election = Number("--election-timeout", "Minimum election timeout in the failover rows, in ms.", 50, 60_000, 150);
         Option<string[]> rows = Names("--rows", "Rows to measure", RowCatalog.Names, ["writes", "service"]);
@@ -53,7 +54,7 @@ internal static class ClusterCommand
         var picture = new Option<string?>("--picture") { Description = "Where to draw the throughput rows, as SVG.", HelpName = "FILE" };
         var command = new RootCommand("Measures clusters of three nodes, ours and others', by turns.")
         {
-            full, quick, rows, reads, failOver, payload, inFlight, processes, keys, rates, rounds, seconds, trials, election,
+            full, quick, rows, reads, failOver, payload, inFlight, processes, keys, rates, rounds, seconds, idle, trials, election,
             peers, etcd, goPath, plainText, jit, baseline, interleave, csv, markdown, picture,
         };
         command.SetAction(parsed =>
@@ -71,11 +72,12 @@ internal static class ClusterCommand
             {
                 Rows = RowCatalog.Select(
                     groups, Of(payload, [16]), Of(inFlight, [1, 64]), Of(processes, [3]), Of(keys, [10_000]), parsed.GetValue(rates)!,
-                    parsed.GetValue(full)),
+                    parsed.GetValue(full), isQuickRun: few),
                 Rounds = Of(rounds, 1),
                 Trials = Of(trials, 2),
                 ElectionTimeout = TimeSpan.FromMilliseconds(parsed.GetValue(election)),
                 Time = TimeSpan.FromSeconds(Of(seconds, 3)),
+                IdleTime = TimeSpan.FromSeconds(Of(idle, 3)),
                 Peers = parsed.GetValue(peers)!,
                 Etcd = parsed.GetValue(etcd)?.FullName,
                 GoPath = parsed.GetValue(goPath)?.FullName,

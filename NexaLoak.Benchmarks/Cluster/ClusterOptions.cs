@@ -18,6 +18,9 @@ internal sealed record ClusterOptions
     /// <summary>How long each load is measured.</summary>
     public required TimeSpan Time { get; init; }
 
+    /// <summary>How long idle nodes are watched.</summary>
+    public required TimeSpan IdleTime { get; init; }
+
     public required string[] Peers { get; init; }
 
     /// <summary>The .NET libraries use the JIT compiler instead of Native AOT.</summary>

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using NexaLoak.Benchmarks.Cluster.Floor;
+using NexaLoak.Benchmarks.Cluster.Footprint;
 using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Peers;
+using NexaLoak.Benchmarks.Cluster.Services;
 
 namespace NexaLoak.Benchmarks.Cluster;
 
@@ -25,12 +27,13 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
     {
         for (int round = 1; round <= options.Rounds; round++)
         {
-            foreach (Row row in options.Rows)
+            // Idle nodes are watched for all rounds at once.
+            foreach (Row row in options.Rows.Where(row => row.Kind != RowKind.Idle || round == 1))
             {
                 Console.WriteLine($"round {round} of {options.Rounds}: {row}");
                 ISystem[] order = [.. systems.Where(system => system.Has(row))];
                 order = [.. order.Select((_, i) => order[(i + round - 1) % order.Length])];
-                ISystem[][] turns = options.Interleave && row.Kind != RowKind.FixedRate && !row.IsSingle
+                ISystem[][] turns = SharesTurn(row)
                     ? [[.. order.Where(static system => system is not FloorSystem)]]
                     : [.. order.Chunk(1)];
                 for (int i = 0; i < turns.Length * options.TrialsOf(row); i++)
@@ -43,6 +46,9 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
         return _samples;
     }
 
+    private bool SharesTurn(Row row) =>
+        row.Kind == RowKind.Idle || (options.Interleave && !row.IsSingle && row.Kind is not (RowKind.FixedRate or RowKind.PeakMemory));
+
     private async Task MeasureAsync(ISystem[] turn, Row row, int round)
     {
         for (int attempt = 0; attempt < MaxAttempts; attempt++)
@@ -51,7 +57,13 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
             try
             {
                 var setup = new ClusterSetup(data.FullName, row, row.IsSingle ? options.ElectionTimeout : _steadyElectionTimeout);
-                Sample[] samples = row.IsSingle ? await FailOverAsync((Library)turn[0], setup, round) : await LoadAsync(turn, setup, round);
+                Sample[] samples = await (row switch
+                {
+                    { IsSingle: true } => FailOverAsync((Library)turn[0], setup, round),
+                    { Kind: RowKind.PeakMemory } => MemoryRun.MeasureAsync((Service)turn[0], setup, round),
+                    { Kind: RowKind.Idle } => IdleRun.MeasureAsync(turn.Cast<Service>(), setup, options.Rounds, options.IdleTime),
+                    _ => LoadAsync(turn, setup, round),
+                });
                 foreach (Sample sample in samples)
                 {
                     _samples.Add(sample with { Repeated = attempt });

@@ -1,4 +1,5 @@
 using NexaLoak.Benchmarks.Cluster.Measuring;
+using NexaLoak.Benchmarks.Cluster.Workload;
 
 namespace NexaLoak.Benchmarks.Cluster;
 
@@ -6,7 +7,7 @@ namespace NexaLoak.Benchmarks.Cluster;
 internal static class RowCatalog
 {
     public static string[] Names { get; } =
-    ["writes", "typed", "reads", "leases", "service", "typed-service", "latency", "links", "failover"];
+    ["writes", "typed", "reads", "leases", "service", "typed-service", "latency", "links", "failover", "large-values", "many-keys", "idle"];
 
     /// <summary>The groups in the published results. No peer is measured with leases.</summary>
     public static string[] Published { get; } = [.. Names.Except(["leases"])];
@@ -15,6 +16,7 @@ internal static class RowCatalog
     public static Row RawWrites { get; } = new(RowKind.Write, Payload: 16, InFlight: 64);
 
     /// <summary>A full run measures single writes with the first payload only, because the size hardly affects them.</summary>
+    /// <remarks>A quick run gives the single nodes a hundredth of their keys.</remarks>
     public static Row[] Select(
         IEnumerable<string> groups,
         int[] payloads,
@@ -22,10 +24,12 @@ internal static class RowCatalog
         int[] processes,
         int[] keys,
         int[] rates,
-        bool isFullRun
+        bool isFullRun,
+        bool isQuickRun
     )
     {
         int readers = inFlight.Order().ElementAt(inFlight.Length / 2);
+        int scale = isQuickRun ? 100 : 1;
         return [.. groups.SelectMany(RowsOf).Distinct().OrderBy(static row => row.Kind)];
 
         IEnumerable<Row> RowsOf(string group) =>
@@ -51,6 +55,9 @@ internal static class RowCatalog
                     new(RowKind.DelayedWrite, 3, 1024, 1024, RoundTrip: 2),
                     new(RowKind.DelayedWrite, 3, 1024, 1024, RoundTrip: 50),
                 ],
+                "large-values" => [new(RowKind.PeakMemory, Payload: 4_000) { Keys = 250_000 / scale }],
+                "many-keys" => [new(RowKind.PeakMemory, Payload: Write.TextLength) { Keys = 10_000_000 / scale }],
+                "idle" => [new(RowKind.Idle, Payload: Write.TextLength) { Keys = 1_000_000 / scale }],
                 _ => [new(RowKind.FailOver), new(RowKind.SilentFailOver)],
             };
     }

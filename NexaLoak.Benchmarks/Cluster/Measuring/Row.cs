@@ -3,7 +3,7 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// <summary>A row of the results.</summary>
 /// <param name="Kind">What is measured.</param>
 /// <param name="Processes">In how many processes the three nodes run.</param>
-/// <param name="Payload">Bytes of a command.</param>
+/// <param name="Payload">Bytes of a command or value.</param>
 /// <param name="InFlight">Concurrent requests.</param>
 /// <param name="RoundTrip">Added round-trip time between the nodes, in milliseconds.</param>
 /// <param name="Rate">Requests per second for <see cref="RowKind.FixedRate"/>.</param>
@@ -14,7 +14,10 @@ internal sealed record Row(RowKind Kind, int Processes = 3, int Payload = 0, int
 
     public bool HasSnapshots { get; init; } = true;
 
-    public bool IsService => Kind is RowKind.Service or RowKind.TypedService;
+    public bool IsService => IsFootprint || Kind is RowKind.Service or RowKind.TypedService;
+
+    /// <summary>The result is the memory or CPU time of a single server.</summary>
+    public bool IsFootprint => Kind is RowKind.PeakMemory or RowKind.Restart or RowKind.Idle;
 
     /// <summary>The row uses the state machine that all libraries share.</summary>
     public bool IsRaw => !IsService && Kind != RowKind.TypedWrite;
@@ -24,6 +27,9 @@ internal sealed record Row(RowKind Kind, int Processes = 3, int Payload = 0, int
 
     /// <summary>The result is a time, so less is better.</summary>
     public bool IsTime => IsSingle || Kind is RowKind.FixedRate or RowKind.DelayedWrite;
+
+    /// <summary>The result is a rate, so more is better.</summary>
+    public bool IsThroughput => !IsTime && !IsFootprint;
 
     public bool IsRead => Kind is RowKind.Read or RowKind.LeaseRead;
 
@@ -44,6 +50,9 @@ internal sealed record Row(RowKind Kind, int Processes = 3, int Payload = 0, int
             RowKind.DelayedWrite => $"median write latency, {RoundTrip} ms round trip",
             RowKind.Start => "first write after startup",
             RowKind.FailOver => "failover, leader killed",
+            RowKind.PeakMemory => $"peak memory, {Keys:N0} keys of {Payload:N0} B",
+            RowKind.Restart => $"CPU time of a restart, {Keys:N0} keys of {Payload:N0} B",
+            RowKind.Idle => $"idle CPU time, {Keys:N0} keys of {Payload:N0} B",
             _ => "failover, leader silent",
         };
         return Processes == 1 ? $"{name}, one process" : name;

@@ -35,4 +35,13 @@ internal enum RowKind
 
     /// <summary>From the freezing of the leader's process, whose connections stay open, to the next committed write.</summary>
     SilentFailOver,
+
+    /// <summary>The most resident memory of a single node that is filled, takes a snapshot, and restarts.</summary>
+    PeakMemory,
+
+    /// <summary>The CPU time of that restart.</summary>
+    Restart,
+
+    /// <summary>The CPU time per second of a single full node without requests.</summary>
+    Idle,
 }

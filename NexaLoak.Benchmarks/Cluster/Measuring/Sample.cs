@@ -7,7 +7,7 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// <param name="P50">Median latency, or the duration of the event, in microseconds.</param>
 /// <param name="Rate">Operations per second.</param>
 /// <param name="P99">99th percentile of the latency, in microseconds.</param>
-/// <param name="Processor">CPU time of all nodes per operation, in microseconds.</param>
+/// <param name="Processor">CPU time of all nodes per operation, or per idle second, in microseconds.</param>
 /// <param name="Syncs">Disk syncs of all nodes per operation.</param>
 /// <param name="Messages">Messages of all nodes per operation.</param>
 /// <param name="Snapshots">Snapshots that one node took.</param>
@@ -20,5 +20,12 @@ internal sealed record Sample(
     public double PeakMemory { get; init; } = double.NaN;
 
     /// <summary>What the row compares.</summary>
-    public double Value => Row switch { { Kind: RowKind.FixedRate } => P99, { IsTime: true } => P50, _ => Rate };
+    public double Value => Row switch
+    {
+        { Kind: RowKind.FixedRate } => P99,
+        { Kind: RowKind.PeakMemory } => PeakMemory,
+        { IsFootprint: true } => Processor,
+        { IsTime: true } => P50,
+        _ => Rate,
+    };
 }

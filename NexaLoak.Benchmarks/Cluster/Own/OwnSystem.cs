@@ -25,7 +25,7 @@ internal static class OwnSystem
         if (options.Rows.Any(static row => row.Kind != RowKind.Service))
         {
             string[] command = build is null ? await BuildNodeAsync(options.Jit, checkout: null) : CommandOf(AppContext.BaseDirectory);
-            systems.AddRange(new Library(Name, Promise, HasLeases: true, command), new TypedSystem(command), new TypedService(command));
+            systems.AddRange(SystemsOf(Name, command));
             if (options.PlainText)
             {
                 systems.Add(new Library("no-tls", "synced on a majority; plaintext", HasLeases: true, [.. command, OwnNode.PlainText]));
@@ -34,7 +34,7 @@ internal static class OwnSystem
             if (options.Baseline is not null)
             {
                 string[] other = build is null ? await BuildNodeAsync(options.Jit, baseline) : CommandOf(build);
-                systems.Add(new Library(Baseline, Promise, HasLeases: true, other));
+                systems.AddRange(SystemsOf(Baseline, other));
             }
 
             systems.Add(new FloorSystem(command));
@@ -58,6 +58,9 @@ internal static class OwnSystem
         && File.Exists(Path.Combine(folder, Program))
             ? Path.GetFullPath(folder)
             : null;
+
+    private static ISystem[] SystemsOf(string name, string[] command) =>
+        [new Library(name, Promise, HasLeases: true, command), new TypedSystem(name, command), new TypedService(name, command)];
 
     private static string[] CommandOf(string build) => ["dotnet", "exec", Path.Combine(build, Program), "cluster", "node"];
 

@@ -4,9 +4,9 @@ using NexaLoak.Benchmarks.Cluster.Own.Node;
 namespace NexaLoak.Benchmarks.Cluster.Own;
 
 /// <summary>Our library with a typed state machine and sessions.</summary>
-internal sealed class TypedSystem(IReadOnlyList<string> command) : ISystem
+internal sealed class TypedSystem(string name, IReadOnlyList<string> command) : ISystem
 {
-    public string Name => OwnSystem.Name;
+    public string Name => name;
 
     public string Promise => "typed, with sessions and checksums: synced on a majority; mutual TLS";
 

@@ -27,7 +27,7 @@ internal sealed class Comparison(Row row, Sample[] samples)
         [
             .. from own in ByRound(system)
             where rivals.Contains(own.Key)
-            select row.IsTime ? rivals[own.Key].Min() / own.Value : own.Value / rivals[own.Key].Max(),
+            select row.IsThroughput ? own.Value / rivals[own.Key].Max() : rivals[own.Key].Min() / own.Value,
         ];
         return ratios is [] ? null : Spread.Of(ratios);
     }

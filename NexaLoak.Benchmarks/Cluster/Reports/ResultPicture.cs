@@ -18,7 +18,7 @@ internal static class ResultPicture
 
     public static string Draw(IReadOnlyList<Comparison> comparisons)
     {
-        Comparison[] rows = [.. comparisons.Where(static row => row.Row is { IsTime: false, Kind: not RowKind.TypedWrite })];
+        Comparison[] rows = [.. comparisons.Where(static row => row.Row is { IsThroughput: true, Kind: not RowKind.TypedWrite })];
         string[] systems = [.. rows.SelectMany(static row => row.Systems).Except([StreamFloor.Name])];
         var svg = new SvgWriter(Width, Top + rows.Sum(row => (systems.Intersect(row.Systems).Count() * Bar) + Gap));
         svg.Text(10, 24, "Operations per second (each row has its own scale)", size: 16);

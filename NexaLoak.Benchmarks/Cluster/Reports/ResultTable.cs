@@ -15,7 +15,7 @@ internal static class ResultTable
             Console.WriteLine($"{system.Name,-13} {system.Promise}");
         }
 
-        foreach (Comparison row in rows)
+        foreach (Comparison row in rows.Where(static row => !row.Row.IsFootprint))
         {
             Console.WriteLine($"\n{row.Row}");
             PrintLine("", "our speed / theirs", "per second", "p50 ms", "p99 ms", "CPU µs", "syncs", "messages", "snapshots", "repeated");

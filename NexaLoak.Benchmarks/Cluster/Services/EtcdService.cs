@@ -18,7 +18,8 @@ internal sealed class EtcdService(string program, string version) : Service
     public override (string Name, string Value)[] WriteHeaders =>
         [(":method", "POST"), ("content-type", "application/grpc"), ("te", "trailers")];
 
-    public override bool Has(Row row) => row.IsService;
+    /// <summary>Creating more than a million keys would take etcd several minutes per round.</summary>
+    public override bool Has(Row row) => row.IsService && row.Keys <= 1_000_000;
 
     public override string[] CommandLine(ClusterSetup setup, int node, string clientUrl, string[] peerUrls) =>
         [
@@ -38,9 +39,11 @@ internal sealed class EtcdService(string program, string version) : Service
 
     public override (string Path, byte[] Body) WriteRequest(string key, string value)
     {
-        // A PutRequest in a gRPC frame. Each length fits one byte.
-        byte[] message = Encoding.ASCII.GetBytes($"\x0a{(char)key.Length}{key}\x12{(char)value.Length}{value}");
-        return ("/etcdserverpb.KV/Put", [0, 0, 0, 0, (byte)message.Length, .. message]);
+        // A PutRequest in a gRPC frame. The key's length fits one byte, and the value's two.
+        string length =
+            value.Length < 0x80 ? $"{(char)value.Length}" : $"{(char)(0x80 | (value.Length & 0x7f))}{(char)(value.Length >> 7)}";
+        byte[] message = Encoding.Latin1.GetBytes($"\x0a{(char)key.Length}{key}\x12{length}{value}");
+        return ("/etcdserverpb.KV/Put", [0, 0, 0, (byte)(message.Length >> 8), (byte)message.Length, .. message]);
     }
 
     public override Task FillAsync(HttpClient http, string url, int keys) =>

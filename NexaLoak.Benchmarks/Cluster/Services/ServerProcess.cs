@@ -39,6 +39,16 @@ internal sealed class ServerProcess : IDisposable
         }
     }
 
+    /// <summary>The most resident memory that it has used, in bytes. That includes the resident pages of mapped files.</summary>
+    public long PeakMemory
+    {
+        get
+        {
+            using var server = Process.GetProcessById(_id);
+            return server.PeakWorkingSet64;
+        }
+    }
+
     public static async Task<ServerProcess> StartAsync(IEnumerable<string> commandLine, string log)
     {
         var start = new ProcessStartInfo("/bin/sh", ["-c", Guard, log, .. commandLine])

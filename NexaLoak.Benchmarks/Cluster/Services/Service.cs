@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Http.Headers;
 using NexaLoak.Benchmarks.Cluster.Measuring;
 
 namespace NexaLoak.Benchmarks.Cluster.Services;
@@ -23,6 +25,31 @@ internal abstract class Service : ISystem
 
     /// <summary>Creates the keys with their initial values. A service with one key needs no preparation.</summary>
     public virtual Task FillAsync(HttpClient http, string url, int keys) => Task.CompletedTask;
+
+    /// <summary>Sends the request that <see cref="Http2Load"/> would, for values that are too large for it.</summary>
+    public async Task SendWriteAsync(HttpClient http, string url, string key, string value)
+    {
+        (string path, byte[] body) = WriteRequest(key, value);
+        using var request = new HttpRequestMessage(HttpMethod.Parse(WriteHeaders[0].Value), url + path)
+        {
+            Version = HttpVersion.Version20,
+            VersionPolicy = HttpVersionPolicy.RequestVersionExact,
+            Content = body is [] ? null : new ByteArrayContent(body),
+        };
+        foreach ((string name, string text) in WriteHeaders.Skip(1))
+        {
+            (name == "content-type" ? (HttpHeaders)request.Content!.Headers : request.Headers).Add(name, text);
+        }
+
+        using HttpResponseMessage response = await http.SendAsync(request);
+        if (await response.EnsureSuccessStatusCode().Content.ReadAsByteArrayAsync() is [])
+        {
+            throw new HttpRequestException($"{Name} did not acknowledge the write of {key}.");
+        }
+    }
+
+    /// <summary>Takes a snapshot of at least this size, and computes a checksum. A service with a database on disk does neither.</summary>
+    public virtual Task SaveAsync(HttpClient http, string url, long minBytes) => Task.CompletedTask;
 
     public abstract Task<bool> LeadsAsync(HttpClient http, int node, string url);
 

@@ -1,18 +1,18 @@
+using System.Net.Http.Json;
 using NexaLoak.Benchmarks.Cluster.Measuring;
-using NexaLoak.Benchmarks.Cluster.Own;
 using NexaLoak.Benchmarks.Cluster.Own.Node;
 using NexaLoak.Benchmarks.Cluster.Workload;
 
 namespace NexaLoak.Benchmarks.Cluster.Services;
 
 /// <summary>A <see cref="TypedNode"/> as a service.</summary>
-internal sealed class TypedService(IReadOnlyList<string> command) : OwnService
+internal sealed class TypedService(string name, IReadOnlyList<string> command) : OwnService
 {
-    public override string Name => OwnSystem.Name;
+    public override string Name => name;
 
     public override string Promise => "as a service with sessions: synced on a majority, values in memory; plaintext";
 
-    public override bool Has(Row row) => row.Kind == RowKind.TypedService;
+    public override bool Has(Row row) => row.Kind == RowKind.TypedService || row.IsFootprint;
 
     public override string[] CommandLine(ClusterSetup setup, int node, string clientUrl, string[] peerUrls)
     {
@@ -25,5 +25,15 @@ internal sealed class TypedService(IReadOnlyList<string> command) : OwnService
     {
         using HttpResponseMessage response = await SendAsync(http, HttpMethod.Post, $"{url}/fill");
         response.EnsureSuccessStatusCode();
+    }
+
+    public override async Task SaveAsync(HttpClient http, string url, long minBytes)
+    {
+        using HttpResponseMessage response = await SendAsync(http, HttpMethod.Post, $"{url}/save");
+        long bytes = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<long>();
+        if (bytes < minBytes)
+        {
+            throw new InvalidDataException($"The snapshot of {name} has {bytes:N0} bytes, but its values alone have {minBytes:N0}.");
+        }
     }
 }

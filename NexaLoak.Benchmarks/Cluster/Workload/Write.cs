@@ -5,6 +5,8 @@ namespace NexaLoak.Benchmarks.Cluster.Workload;
 /// <summary>A value for a key. No two writes of a run have the same <paramref name="Number"/>, so each changes its key.</summary>
 internal readonly record struct Write(int Key, long Number)
 {
+    public const int TextLength = 16;
+
     /// <summary>The key in a typed state or a service.</summary>
     public string Name => NameOf(Key);
 

@@ -1,3 +1,4 @@
+using NexaLoak.Benchmarks.Cluster.Footprint;
 using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Reports;
 using NexaLoak.Benchmarks.Cluster.Workload;
@@ -45,6 +46,32 @@ internal sealed class ClusterMethodTests
 
         static Comparison Rounds(Row row, params (int Round, double Rate)[] rounds) =>
             new(row, [.. rounds.Select(round => new Sample("ours", row, round.Round, 0, round.Rate))]);
+    }
+
+    [TestCase(RowKind.PeakMemory, 0.25)]
+    [TestCase(RowKind.Restart, 0.5)]
+    [TestCase(RowKind.Idle, 0.5)]
+    public void Less_memory_and_less_CPU_time_are_better(RowKind kind, double lead)
+    {
+        var row = new Row(kind);
+        var comparison = new Comparison(row, [Cost("ours", memory: 400, processor: 20), Cost("a", memory: 100, processor: 10)]);
+        Assert.That(comparison.Lead("ours", "a")?.Median, Is.EqualTo(lead));
+
+        Sample Cost(string system, double memory, double processor) =>
+            new(system, row, 1, double.NaN, Processor: processor) { PeakMemory = memory };
+    }
+
+    [Test]
+    public void Idle_CPU_time_includes_the_bursts_but_not_the_fill()
+    {
+        var trace = new CpuTrace();
+        foreach ((int second, int used) in ((int[])[9_000, 9_010, 9_200, 9_300, 9_310, 9_600]).Index())
+        {
+            trace.Add(TimeSpan.FromSeconds(second), TimeSpan.FromMilliseconds(used));
+        }
+
+        Assert.That(trace.Share, Is.EqualTo(0.12).Within(1e-9));
+        Assert.That(trace.Bursts, Is.EqualTo(2));
     }
 
     [Test]

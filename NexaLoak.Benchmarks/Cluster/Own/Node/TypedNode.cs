@@ -50,7 +50,7 @@ internal sealed class TypedNode(IServiceProvider services, int keys) : IMeasured
         return 0;
     }
 
-    /// <summary>Runs a node that has the HTTP interface of the key-value sample, and a route that creates all keys.</summary>
+    /// <summary>Runs a node that has the HTTP interface of the key-value sample, and routes that create all keys and save them.</summary>
     public static async Task<int> ServeAsync(string keys, string url, NodeArguments arguments)
     {
         WebApplicationBuilder builder = OwnNode.CreateBuilder(arguments.Ids[0], arguments, tls: false, isTyped: true);
@@ -65,6 +65,7 @@ internal sealed class TypedNode(IServiceProvider services, int keys) : IMeasured
         application.MapPut("/kv/{key}", node.PutAsync);
         application.MapGet("/kv/{key}", node.GetAsync);
         application.MapPost("/fill", _ => node.FillAsync());
+        application.MapPost("/save", node.SaveAsync);
         await application.RunAsync();
         return 0;
     }
@@ -102,6 +103,14 @@ internal sealed class TypedNode(IServiceProvider services, int keys) : IMeasured
         {
             await ProposeAsync(new("", "", new(first, Math.Min(KeysPerFill, keys - first))));
         }
+    }
+
+    /// <summary>Takes a snapshot, computes a checksum, and responds with the snapshot's size.</summary>
+    private async Task SaveAsync(HttpContext context)
+    {
+        SnapshotMetadata snapshot = await _raft.TakeSnapshotAsync(context.RequestAborted);
+        await _store.ComputeChecksumAsync(context.RequestAborted);
+        await context.Response.WriteAsync(snapshot.Size.ToString(CultureInfo.InvariantCulture));
     }
 
     private async Task PutAsync(HttpContext context)
