@@ -32,6 +32,7 @@ internal sealed class InMemoryCluster
     public ulong Commit(ReadOnlyMemory<byte> command, int count)
     {
         RaftCore leader = _nodes[0].Core;
+        ulong expected = leader.LastLogId.Index + (ulong)count;
         for (int i = 0; i < count; i++)
         {
             leader.Propose(command, forward: false, out _);
@@ -44,7 +45,7 @@ internal sealed class InMemoryCluster
         }
 
         ulong committed = leader.CommitIndex;
-        return committed == leader.LastLogId.Index && _nodes[2].Core.CommitIndex == committed
+        return committed == expected && _nodes[2].Core.CommitIndex == committed
             ? committed
             : throw new InvalidOperationException("The batch is not committed everywhere.");
     }

@@ -41,11 +41,15 @@ func main() {
 		milliseconds, err := strconv.Atoi(lines.Text())
 		check(err)
 		began := time.Now()
-		commands := 0
+		commands, first := 0, nodes[0].committed
 		for ; time.Since(began) < time.Duration(milliseconds)*time.Millisecond; commands += batch {
 			// In one message: Propose would send each command by itself.
 			check(nodes[0].raw.Step(pb.Message{Type: pb.MsgProp, From: 1, Entries: append([]pb.Entry(nil), entries...)}))
 			settle(nodes)
+		}
+
+		if nodes[0].committed-first != uint64(commands) {
+			log.Fatal("not all proposals were committed")
 		}
 
 		fmt.Printf("%.1f\n", float64(time.Since(began).Nanoseconds())/float64(commands))
