@@ -22,9 +22,9 @@ internal static class ReopenFigures
 
     public static async Task<int> RunAsync(string[] args)
     {
-        if (args is ["open", string directory])
+        if (args is ["open", string directory, string entries])
         {
-            return await OpenAsync(directory);
+            return await OpenAsync(directory, ulong.Parse(entries, CultureInfo.InvariantCulture));
         }
 
         if (Read(args) is not { } options)
@@ -43,13 +43,13 @@ internal static class ReopenFigures
             $"{options.Entries} entries of {PayloadBytes} bytes, written in {Stopwatch.GetElapsedTime(began).TotalSeconds:0.0} s; processes of their own:"));
         for (int round = 1; round <= options.Rounds; round++)
         {
-            await OpenInChildAsync("  opened: ", folder);
+            await OpenInChildAsync("  opened: ", folder, options.Entries);
         }
 
         long before = await DiskUse.OfAsync(folder);
         long live = await CompactAsync(store, options.Entries, options.Entries / 10);
         long after = await DiskUse.OfAsync(folder);
-        await OpenInChildAsync("  opened with a tenth of it: ", folder);
+        await OpenInChildAsync("  opened with a tenth of it: ", folder, options.Entries / 10);
         return Report(before, after, live, store.SegmentBytes);
     }
 
@@ -78,26 +78,33 @@ internal static class ReopenFigures
         return (long)keep * (HeadBytes + PayloadBytes);
     }
 
-    private static async Task OpenInChildAsync(string what, string folder)
+    private static async Task OpenInChildAsync(string what, string folder, int entries)
     {
         string program = Path.Combine(AppContext.BaseDirectory, "NexaLoak.Benchmarks.dll");
-        using Process child = Process.Start(new ProcessStartInfo("dotnet", ["exec", program, "reopen", "open", folder]) { RedirectStandardOutput = true })!;
+        string[] arguments = ["exec", program, "reopen", "open", folder, $"{entries}"];
+        using Process child = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true })!;
         string said = await child.StandardOutput.ReadToEndAsync();
         await child.WaitForExitAsync();
         Console.Write(child.ExitCode == 0 ? what + said : throw new InvalidOperationException("The measurement failed: the storage does not open."));
     }
 
     /// <summary>The child: measures itself before and after.</summary>
-    private static async Task<int> OpenAsync(string directory)
+    private static async Task<int> OpenAsync(string directory, ulong entries)
     {
         (double heap, double resident) = (HeapMiB(), ResidentMiB());
         long began = Stopwatch.GetTimestamp();
         await using FasterRaftStorage storage = FasterRaftStorage.Open(new FasterStorageOptions { Directory = directory });
         TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
         double atOnce = ResidentMiB();
+        ulong found = storage.Recovered.LastIndex - storage.Recovered.Base.Index;
+        if (found != entries)
+        {
+            throw new InvalidOperationException($"The measurement failed: the log has {found} entries instead of {entries}.");
+        }
+
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
-            $"{storage.Recovered.LastIndex - storage.Recovered.Base.Index} entries in {elapsed.TotalMilliseconds:0} ms; ")
+            $"{found} entries in {elapsed.TotalMilliseconds:0} ms; ")
             + string.Create(CultureInfo.InvariantCulture, $"heap {heap:0.0} to {HeapMiB():0.0} MiB, resident {resident:0} to {atOnce:0} MiB"));
         return 0;
     }

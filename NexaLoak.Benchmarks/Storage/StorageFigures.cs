@@ -43,12 +43,24 @@ internal static class StorageFigures
 
     private static async Task<StorageRound> MeasureAsync()
     {
+        const ulong appended = (2 * Turns * SingleWrites) + (ManyTurns * ManyWrites);
+        await using var scratch = new ScratchFolder();
+        var options = new FasterStorageOptions { Directory = Path.Combine(scratch.Path, "store") };
+        StorageRound round = await AppendAsync(scratch.Path, options);
+        await using FasterRaftStorage reopened = FasterRaftStorage.Open(options);
+        ulong found = reopened.Recovered.LastIndex;
+        return found == appended
+            ? round
+            : throw new InvalidOperationException($"The measurement failed: the log has {found} of {appended} entries.");
+    }
+
+    private static async Task<StorageRound> AppendAsync(string folder, FasterStorageOptions options)
+    {
         byte[] payload = new byte[PayloadBytes];
         Random.Shared.NextBytes(payload);
-        await using var scratch = new ScratchFolder();
-        using var direct = new RawFile(Path.Combine(scratch.Path, "direct"), RawBytes);
-        await using var raw = new RawLog(new RawFile(Path.Combine(scratch.Path, "raw"), RawBytes));
-        await using FasterRaftStorage store = FasterRaftStorage.Open(new FasterStorageOptions { Directory = Path.Combine(scratch.Path, "store") });
+        using var direct = new RawFile(Path.Combine(folder, "direct"), RawBytes);
+        await using var raw = new RawLog(new RawFile(Path.Combine(folder, "raw"), RawBytes));
+        await using FasterRaftStorage store = FasterRaftStorage.Open(options);
         var rawLoad = new AppendLoad(raw, payload);
         var storeLoad = new AppendLoad(store, payload);
         rawLoad.Start();
