@@ -7,6 +7,10 @@ namespace NexaLoak.Benchmarks.Growth;
 internal sealed class Documents : ISnapshotStateMachine
 {
     private readonly Dictionary<int, byte[]> _byKey = [];
+    private long _bytes;
+
+    /// <summary>The size of all documents. Any thread may read it.</summary>
+    public long Bytes => Volatile.Read(ref _bytes);
 
     public ReadOnlyMemory<byte> Apply(in Entry entry)
     {
@@ -33,11 +37,17 @@ internal sealed class Documents : ISnapshotStateMachine
     {
         var reader = new BinaryReader(content);
         _byKey.Clear();
+        _bytes = 0;
         for (int left = reader.ReadInt32(); left > 0; left--)
         {
             Put(reader.ReadBytes(reader.ReadInt32()));
         }
     }
 
-    private void Put(byte[] document) => _byKey[BitConverter.ToInt32(document)] = document;
+    private void Put(byte[] document)
+    {
+        int key = BitConverter.ToInt32(document);
+        _bytes += document.Length - (_byKey.GetValueOrDefault(key)?.Length ?? 0);
+        _byKey[key] = document;
+    }
 }

@@ -27,7 +27,7 @@ internal static class GrowthNode
         // Reading the console blocks, so no pool thread does it.
         while (await Task.Factory.StartNew(Console.ReadLine, TaskCreationOptions.LongRunning) is { } line)
         {
-            double[] answer = await AnswerAsync(line.Split(' '), raft, load);
+            double[] answer = await AnswerAsync(line.Split(' '), raft, load, host.Services.GetRequiredService<Documents>());
             Console.WriteLine(answer is [] ? "ok" : string.Join(' ', answer.Select(static n => n.ToString(CultureInfo.InvariantCulture))));
         }
 
@@ -35,7 +35,7 @@ internal static class GrowthNode
         return 0;
     }
 
-    private static async Task<double[]> AnswerAsync(string[] request, IRaft raft, SteadyLoad load)
+    private static async Task<double[]> AnswerAsync(string[] request, IRaft raft, SteadyLoad load, Documents documents)
     {
         RaftStatus status = raft.Status;
         switch (request)
@@ -44,6 +44,8 @@ internal static class GrowthNode
                 return [status is { Role: Role.Leader, IsReady: true } ? 1 : 0];
             case ["applied"]:
                 return [status.IsReady ? status.AppliedIndex : 0];
+            case ["size"]:
+                return [documents.Bytes];
             case ["written"]:
                 return [WrittenBytes()];
             case ["fill", var count]:

@@ -29,8 +29,8 @@ internal sealed class GrowthRound(string directory) : IDisposable
         NodeProcess leader = await FindLeaderAsync();
         int follower = _nodes.First(node => node != leader).Id;
         await leader.AskAsync($"load {WritesPerSecond}");
-        TimeSpan restart = await ReplaceAsync(follower, leader, wipe: false);
-        TimeSpan rejoin = await ReplaceAsync(follower, leader, wipe: true);
+        TimeSpan restart = await ReplaceAsync(follower, leader, bytes, wipe: false);
+        TimeSpan rejoin = await ReplaceAsync(follower, leader, bytes, wipe: true);
         double[] writes = await leader.AskAsync("writes");
         return new(written / bytes, (double)disk.Max() / bytes, restart, rejoin, (int)writes[0], (int)writes[1]);
     }
@@ -82,7 +82,7 @@ internal sealed class GrowthRound(string directory) : IDisposable
     }
 
     /// <returns>The time from the new process's start until it is ready and has applied all that preceded it.</returns>
-    private async Task<TimeSpan> ReplaceAsync(int id, NodeProcess leader, bool wipe)
+    private async Task<TimeSpan> ReplaceAsync(int id, NodeProcess leader, long bytes, bool wipe)
     {
         NodeProcess old = _nodes.Single(node => node.Id == id);
         _nodes.Remove(old);
@@ -96,7 +96,9 @@ internal sealed class GrowthRound(string directory) : IDisposable
         var watch = Stopwatch.StartNew();
         NodeProcess started = await StartAsync(id);
         await WaitUntilAsync(async () => await AskAsync(started, "applied") >= index, $"node {id} has caught up");
-        return watch.Elapsed;
+        TimeSpan elapsed = watch.Elapsed;
+        double size = await AskAsync(started, "size");
+        return size >= bytes ? elapsed : throw new InvalidOperationException($"Node {id} is ready with only {size} of {bytes} bytes.");
     }
 
     private string DataOf(int id) => Path.Combine(directory, $"{id}");

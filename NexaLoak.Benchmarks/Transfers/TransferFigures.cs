@@ -94,6 +94,11 @@ internal static class TransferFigures
             }
 
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
+            if (cut)
+            {
+                throw new InvalidOperationException("The measurement failed: the transfer ended before it could be cut. Raise --size.");
+            }
+
             double[] busy = await leading.AskAsync("latency");
             await leading.AskAsync("load 0");
             var result = new TransferResult(
@@ -166,7 +171,9 @@ internal static class TransferFigures
             Console.WriteLine(line.ToString(CultureInfo.InvariantCulture));
         }
 
-        return !result.Elected && Math.Max(result.Leader.Resident, result.Follower.Resident) < MemoryGoal && result.Sent - size < size / 4;
+        bool isComplete = result.Sent >= size && result.Quiet is [> 0, 0, ..] && result.Busy is [> 0, 0, ..];
+        return isComplete && !result.Elected
+            && Math.Max(result.Leader.Resident, result.Follower.Resident) < MemoryGoal && result.Sent - size < size / 4;
     }
 
     private static string Describe(double[] commits) => string.Create(
