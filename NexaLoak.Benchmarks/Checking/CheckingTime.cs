@@ -28,8 +28,8 @@ internal static class CheckingTime
         {
             var settings = new HistorySettings(operations, registers, Keys - registers, clients, unknown);
             IReadOnlyList<HistoryEvent> events = GeneratedHistory.Create(settings);
-            Measure(name, events);
-            Measure($"{name}, one read wrong", MakeWrong(events));
+            Measure(name, events, impossible: Verdict.Invalid);
+            Measure($"{name}, one read wrong", MakeWrong(events), impossible: Verdict.Valid);
         }
 
         return 0;
@@ -64,7 +64,7 @@ internal static class CheckingTime
         return (operations, clients, unknown);
     }
 
-    private static void Measure(string name, IReadOnlyList<HistoryEvent> events)
+    private static void Measure(string name, IReadOnlyList<HistoryEvent> events, Verdict impossible)
     {
         using var file = new MemoryStream();
         using (var writer = new HistoryWriter(file))
@@ -86,6 +86,10 @@ internal static class CheckingTime
         Console.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"| {name} | {size} | {Stopwatch.GetElapsedTime(begin, read).TotalSeconds:0.0} s | {judging.TotalSeconds:0.0} s | {verdict} |"));
+        if (verdict == impossible)
+        {
+            throw new InvalidOperationException($"The measurement failed: the verdict on '{name}' is wrong.");
+        }
     }
 
     /// <summary>The last read sees what the first read of its key saw, many changes ago.</summary>

@@ -56,7 +56,10 @@ internal static class IdleGroups
 
             await AllLedByFirstAsync(hosts, groups);
             await Task.Delay(Settling);
-            return await WhenCompiledAsync(() => WatchAsync(hosts, [.. peers.Keys], heapBefore, idle), idle);
+            IdleGroupFigures figures = await WhenCompiledAsync(() => WatchAsync(hosts, [.. peers.Keys], heapBefore, idle), idle);
+            return hosts[0].Leads == groups
+                ? figures
+                : throw new InvalidOperationException("The measurement failed: the first host no longer leads all groups.");
         }
         finally
         {
