@@ -43,9 +43,11 @@ internal static class BulkChanges
             GC.Collect();
             long begun = Stopwatch.GetTimestamp();
             Transition done = FleetCommands.Apply(fleet, command, committedTerm: 1);
-            return done.Reply.Accepted
-                ? Stopwatch.GetElapsedTime(begun).TotalMilliseconds
-                : throw new InvalidOperationException(done.Reply.Reason);
+            TimeSpan elapsed = Stopwatch.GetElapsedTime(begun);
+            int unchanged = done.Fleet.Users.Users.Values.Count(user => user == fleet.Users.Users[user.Name]);
+            return done.Reply.Accepted && unchanged == 0
+                ? elapsed.TotalMilliseconds
+                : throw new InvalidOperationException($"{unchanged} users were not {what}. {done.Reply.Reason}");
         }
     }
 }

@@ -41,18 +41,19 @@ internal static class HealthFigures
         double without;
         await using (CheckedFleet idle = await CheckedFleet.StartAsync(hasTargets: false, program))
         {
-            without = await MeasureAsync("without targets", idle, TimeSpan.FromSeconds(seconds));
+            (without, _) = await MeasureAsync("without targets", idle, TimeSpan.FromSeconds(seconds));
         }
 
         await using CheckedFleet fleet = await CheckedFleet.StartAsync(hasTargets: true, program);
-        double cost = await MeasureAsync("with two targets", fleet, TimeSpan.FromSeconds(seconds)) - without;
+        (double with, int requests) = await MeasureAsync("with two targets", fleet, TimeSpan.FromSeconds(seconds));
+        double cost = with - without;
         Print($"cost of the checks: {cost:0.00} % of a core per server (goal: under {GoalPercent} %)");
         int removals = minutes == 0 ? 0 : await CountRemovalsAsync(fleet, TimeSpan.FromMinutes(minutes));
-        return cost < GoalPercent && removals == 0 && fleet.Requests > 0 ? 0 : 1;
+        return cost < GoalPercent && removals == 0 && requests > 0 ? 0 : 1;
     }
 
-    /// <returns>The share of a core that a server's node, engine and check client use together, in percent.</returns>
-    private static async Task<double> MeasureAsync(string title, CheckedFleet fleet, TimeSpan duration)
+    /// <returns>The share of a core that a server's node, engine and check client use together, and the checks meanwhile.</returns>
+    private static async Task<(double Percent, int Requests)> MeasureAsync(string title, CheckedFleet fleet, TimeSpan duration)
     {
         await Task.Delay(WarmUp);
         (Usage before, int requests) = (Usage.Of(fleet), fleet.Requests);
@@ -64,7 +65,7 @@ internal static class HealthFigures
             engines = scale * (after.EngineSeconds - before.EngineSeconds);
         Print($"{title}: node {node:0.00} %, engines {engines:0.00} % of a core per server; {fleet.Requests - requests} requests");
         Print($"  resident memory per server: node {after.NodeMiB:0} MiB, engines {after.EngineMiB:0} MiB");
-        return node + engines;
+        return (node + engines, fleet.Requests - requests);
     }
 
     private static async Task<int> CountRemovalsAsync(CheckedFleet fleet, TimeSpan duration)

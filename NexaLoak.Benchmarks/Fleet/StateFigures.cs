@@ -32,6 +32,7 @@ internal static class StateFigures
     private static void Measure(string what, Func<int, Command> make)
     {
         byte[][] commands = [.. Enumerable.Range(0, Commands).Select(number => Bytes(make(number)))];
+        RequireAccepted(commands);
         double[] rates =
         [
             .. Enumerable.Range(0, Rounds).Select(_ =>
@@ -47,6 +48,19 @@ internal static class StateFigures
             }).Order(),
         ];
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what}: {rates[Rounds / 2]:n0} commands a second ({rates[0]:n0} to {rates[^1]:n0})"));
+    }
+
+    // A refusal is much cheaper than a change. The state is deterministic, so this pass has the replies of the timed ones.
+    private static void RequireAccepted(byte[][] commands)
+    {
+        FleetState state = Found();
+        foreach (byte[] command in commands)
+        {
+            if (CommandReply.Parser.ParseFrom(Apply(state, command).Span) is { Accepted: false } reply)
+            {
+                throw new InvalidOperationException($"The fleet refuses a measured command: {reply.Reason}");
+            }
+        }
     }
 
     private static FleetState Found()
@@ -73,5 +87,6 @@ internal static class StateFigures
         return command.ToByteArray();
     }
 
-    private static void Apply(FleetState state, byte[] command) => state.Apply(new Entry(1, state.View.AppliedIndex + 1, EntryType.Command, command));
+    private static ReadOnlyMemory<byte> Apply(FleetState state, byte[] command) =>
+        state.Apply(new Entry(1, state.View.AppliedIndex + 1, EntryType.Command, command));
 }

@@ -102,13 +102,7 @@ internal sealed class ScaleFigures(ScaleFleet fleet, ScaleClient client, int use
         await TimeAsync("list page, p95, ms", Requests, () => ListAsync($"offset={_random.Next(users)}"));
         await TimeAsync("list page sorted by usage, p95, ms", Requests, () => ListAsync("sort=usage&descending=true"));
         await TimeAsync("list page of a search, p95, ms", Requests, () => ListAsync($"search=er_{_random.Next(1, 1_000)}"));
-        await TimeAsync("edit, p95, ms", Requests, () =>
-            client.CallAsync(
-                HttpMethod.Patch,
-                $"users/{SeededUsers.NameOf(_random.Next(1, users))}",
-                new { note = $"paid {_random.Next()}", expiresAt = DateTimeOffset.UtcNow.AddDays(100) }
-            )
-        );
+        await TimeAsync("edit, p95, ms", Requests, EditAsync);
         await TimeAsync("new user connects through the exit node, ms", 1, client.ConnectNewUserAsync);
         int[] unseen = [.. Enumerable.Range(1 + (round * FirstTime), FirstTime)];
         _samples.Add(("first-time subscriptions a second", await client.SubscribeAsync(unseen)));
@@ -130,7 +124,27 @@ internal sealed class ScaleFigures(ScaleFleet fleet, ScaleClient client, int use
         _samples.Add((what, times.Order().ElementAt((int)Math.Ceiling(0.95 * count) - 1)));
     }
 
-    private Task<JsonElement> ListAsync(string query) => client.CallAsync(HttpMethod.Get, $"users?limit=50&{query}");
+    private async Task<JsonElement> ListAsync(string query)
+    {
+        JsonElement page = await client.CallAsync(HttpMethod.Get, $"users?limit=50&{query}");
+        return page.GetProperty("items").GetArrayLength() > 0
+            ? page
+            : throw new InvalidOperationException($"No user is listed for {query}.");
+    }
+
+    private async Task EditAsync()
+    {
+        (string name, string note) = (SeededUsers.NameOf(_random.Next(1, users)), $"paid {_random.Next()}");
+        JsonElement user = await client.CallAsync(
+            HttpMethod.Patch,
+            $"users/{name}",
+            new { note, expiresAt = DateTimeOffset.UtcNow.AddDays(100) }
+        );
+        if (user.GetProperty("note").GetString() != note)
+        {
+            throw new InvalidOperationException($"The edit did not change the note of {name}.");
+        }
+    }
 
     private async Task<bool> IsThirdOnlineAsync()
     {
