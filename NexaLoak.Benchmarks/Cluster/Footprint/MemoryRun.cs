@@ -19,6 +19,7 @@ internal static class MemoryRun
         TimeSpan restart = node.Server.ProcessorTime;
         await node.VerifyAsync();
         long secondPeak = node.Server.PeakMemory;
+        Console.WriteLine($"  {service.Name}: at most {firstPeak >> 20:N0} MiB before the restart, and {secondPeak >> 20:N0} MiB after it");
 
         var sample = new Sample(service.Name, setup.Row, round, P50: double.NaN);
         return
