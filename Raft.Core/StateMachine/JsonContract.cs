@@ -89,6 +89,15 @@ internal static class JsonContract
         {
             info.OnSerializing += value => RequireDeclared(value.GetType(), type);
         }
+
+        // A table has a dictionary's interface, so options that prefer to populate members would make JSON try that.
+        foreach (JsonPropertyInfo table in info.Properties.Where(static property => SupportedTypes.IsTable(property.PropertyType)))
+        {
+            if ((info.PreferredPropertyObjectCreationHandling ?? info.Options.PreferredObjectCreationHandling) != default)
+            {
+                table.ObjectCreationHandling = JsonObjectCreationHandling.Replace;
+            }
+        }
     }
 
     private static IEnumerable<string> FindLosses(JsonTypeInfo info)

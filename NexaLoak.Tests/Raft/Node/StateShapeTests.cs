@@ -55,8 +55,8 @@ internal sealed partial class StateShapeTests
 
     private static object[][] Mutable =>
         [
-            [Box(Pairs.ToDictionary()), "Holder.Value uses Dictionary. Replace it with ImmutableDictionary."],
-            [Box(new ConcurrentDictionary<string, int>(Pairs)), "ImmutableDictionary"],
+            [Box(Pairs.ToDictionary()), "Holder.Value uses Dictionary. Replace it with Table."],
+            [Box(new ConcurrentDictionary<string, int>(Pairs)), "Table"],
             [
                 Box(
                     ImmutableList.Create<List<int>>([

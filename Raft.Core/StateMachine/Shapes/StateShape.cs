@@ -162,7 +162,7 @@ internal sealed class StateShape
     /// <summary>Finds what a read-only property or a converter hides.</summary>
     private void VisitFields(Type type)
     {
-        foreach ((FieldInfo field, string name) in IsFromDotNet(type) ? [] : JsonContract.FieldsOf(type))
+        foreach ((FieldInfo field, string name) in IsFromDotNet(type) || Contains(type) ? [] : JsonContract.FieldsOf(type))
         {
             string member = $"{NameOf(field.DeclaringType!)}.{name}";
             if (IsMutableCollection(field.FieldType))

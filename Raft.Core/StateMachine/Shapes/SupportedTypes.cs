@@ -5,7 +5,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Raft.Core.StateMachine.Shapes;
 
-/// <summary>The types of .NET that cannot be changed in place, and that JSON restores.</summary>
+/// <summary>The types of .NET and of this library that cannot be changed in place, and that JSON restores.</summary>
 internal static class SupportedTypes
 {
     private static readonly HashSet<Type> Scalars =
@@ -27,6 +27,7 @@ internal static class SupportedTypes
 
     private static readonly HashSet<Type> Containers =
     [
+        typeof(Table<,>),
         typeof(ImmutableArray<>),
         typeof(ImmutableList<>),
         typeof(ImmutableQueue<>),
@@ -53,6 +54,10 @@ internal static class SupportedTypes
 
     public static bool Contains(Type type) =>
         IsScalar(type) || Containers.Contains(type.IsGenericType ? type.GetGenericTypeDefinition() : type);
+
+    public static bool IsCollection(Type type) => type.IsGenericType && Contains(type) && type.IsAssignableTo(typeof(IEnumerable));
+
+    public static bool IsTable(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(Table<,>);
 
     public static bool IsFromDotNet(Type type) => type.IsArray || type.Namespace?.Split('.') is ["System", ..];
 
@@ -83,7 +88,7 @@ internal static class SupportedTypes
             _ when NameHas(type, "SortedSet") => "ImmutableSortedSet",
             _ when NameHas(type, "Sorted") => "ImmutableSortedDictionary",
             _ when NameHas(type, "Set") => "ImmutableHashSet",
-            _ when IsKeyed(type) => "ImmutableDictionary",
+            _ when IsKeyed(type) => "Table",
             _ when NameHas(type, "Queue") => "ImmutableQueue",
             _ => type.IsAssignableTo(typeof(IEnumerable)) ? "ImmutableList" : "an immutable record, a string or a number",
         };
