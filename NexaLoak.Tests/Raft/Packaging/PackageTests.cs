@@ -129,19 +129,21 @@ public sealed class PackageTests
             await BuildAsync("counter-2", sources, "", withoutReflection, "-p:DefineConstants=V2"));
     }
 
-    [Test]
+    /// <summary>The first program survives garbage collections during lookups, and the second restores nested tables.</summary>
+    [TestCase("NativeLookups", "0 wrong")]
+    [TestCase("NativeTables", "20000 items, 1 copy, same checksum")]
     [Platform("Linux")]
-    public async Task A_native_program_survives_garbage_collections_during_lookups()
+    public async Task A_native_program_runs(string name, string output)
     {
         Prerequisites.Program("gcc");
-        string project = _folder.CreateSubdirectory("native").FullName;
-        string sources = Path.Combine(Repository.Root, "NexaLoak.Tests", "Raft", "Packaging", "NativeLookups");
+        string project = _folder.CreateSubdirectory(name).FullName;
+        string sources = Path.Combine(Repository.Root, "NexaLoak.Tests", "Raft", "Packaging", name);
         await BuildInAsync(project, sources, $"""<PackageReference Include="NexaLoak.Raft.Storage.Faster" Version="[{Version}]" />""");
         await File.WriteAllTextAsync(Path.Combine(project, "nuget.config"), Feeds(withConfiguredSources: true));
 
         await DotnetCommand.RunAsync(project, "publish", "--use-current-runtime", "-p:PublishAot=true", "-o", "native");
 
-        Assert.That((await ProgramRun.CheckAsync(Path.Combine(project, "native", "Program"))).Trim(), Is.EqualTo("0 wrong"));
+        Assert.That((await ProgramRun.CheckAsync(Path.Combine(project, "native", "Program"))).Trim(), Is.EqualTo(output));
     }
 
     [Test]

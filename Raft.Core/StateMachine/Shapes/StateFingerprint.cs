@@ -16,12 +16,42 @@ internal sealed class StateFingerprint
     private readonly JsonSerializerOptions _json;
     private readonly CancellationToken _cancellation;
 
-    public StateFingerprint(object? state, JsonTypeInfo type, CancellationToken cancellationToken)
+    /// <summary>Collections that are compared by identity, because their items were compared before.</summary>
+    private readonly List<object> _verified;
+
+    public StateFingerprint(object? state, JsonTypeInfo type, CancellationToken cancellationToken, List<object>? verified = null)
     {
-        (_json, _cancellation) = (type.Options, cancellationToken);
+        (_json, _cancellation, _verified) = (type.Options, cancellationToken, verified ?? []);
 
         // With a reference handler, the state may have cycles.
         Add(_json.ReferenceHandler is null ? state : null, GetMember(StateShape.Root, type.Type, depth: 0));
+    }
+
+    /// <summary>Covers some items of the collection that a member holds.</summary>
+    public StateFingerprint(
+        IEnumerable<DictionaryEntry> items,
+        string name,
+        JsonTypeInfo collection,
+        List<object> verified,
+        CancellationToken cancellationToken
+    )
+    {
+        (_json, _cancellation, _verified) = (collection.Options, cancellationToken, verified);
+        Member member = GetMember(name, collection.Type, depth: 0);
+        ulong hash = HashItems(items, member);
+        member.Sum += hash;
+    }
+
+    /// <summary>The pairs of a dictionary, or the items of another collection as values.</summary>
+    public static IEnumerable<DictionaryEntry> ListItems(object collection, JsonTypeInfo type)
+    {
+        var pairs = type.Kind == JsonTypeInfoKind.Dictionary ? ((IDictionary)collection).GetEnumerator() : null;
+        IEnumerator items = pairs ?? ((IEnumerable)collection).GetEnumerator();
+        using var disposable = items as IDisposable;
+        while (items.MoveNext())
+        {
+            yield return pairs?.Entry ?? new("", items.Current);
+        }
     }
 
     /// <summary>The members whose collections all have the same custom comparer, each with one of those collections.</summary>
@@ -100,10 +130,11 @@ internal sealed class StateFingerprint
             { IsScalar: true } => HashScalar(value, member),
             { Underlying: { } type } => Add(value, member.Item ??= GetMember(member.Name, type, member.Depth + 1)),
             { Info.Kind: JsonTypeInfoKind.Object } => HashObject(value, member),
+            _ when _verified.IndexOf(value) is >= 0 and var position => Combine(1, (ulong)position),
             { Info.Kind: JsonTypeInfoKind.Dictionary } => HashDictionary(value, member),
             { Info.Kind: JsonTypeInfoKind.Enumerable } when value is IEnumerable items => IsDefaultArray(items)
                 ? 1
-                : HashItems(items, items.GetEnumerator(), member),
+                : HashCollection(items, member),
             _ => HashJson(value, member.Info),
         };
 
@@ -137,12 +168,11 @@ internal sealed class StateFingerprint
     private ulong HashDictionary(object value, Member member) =>
         (value as IDictionary ?? JsonSerializer.Deserialize(JsonSerializer.SerializeToUtf8Bytes(value, member.Info), member.Info))
             is IDictionary pairs
-            ? HashItems(pairs, pairs.GetEnumerator(), member)
+            ? HashCollection(pairs, member)
             : HashJson(value, member.Info);
 
-    private ulong HashItems(object collection, IEnumerator items, Member member)
+    private ulong HashCollection(object collection, Member member)
     {
-        using var disposable = items as IDisposable;
         if (member.HasUnstoredFields)
         {
             throw new NotSupportedException($"{member.Name} has fields besides its items. Move them and the items into a record.");
@@ -155,13 +185,16 @@ internal sealed class StateFingerprint
             member.HasMixedComparers |= !Equals(comparer, (member.First ??= (collection, comparer)).Comparer);
         }
 
+        return HashItems(ListItems(collection, member.Info), member);
+    }
+
+    private ulong HashItems(IEnumerable<DictionaryEntry> items, Member member)
+    {
         member.Item ??= GetMember(member.Name, member.Info.ElementType!, member.Depth + 1);
-        var pairs = member.Info.Kind == JsonTypeInfoKind.Dictionary ? (IDictionaryEnumerator)items : null;
         ulong hash = 0;
-        while (items.MoveNext())
+        foreach (DictionaryEntry entry in items)
         {
             _cancellation.ThrowIfCancellationRequested();
-            DictionaryEntry entry = pairs?.Entry ?? new("", items.Current);
             ulong item = Combine(member.HasScalarKeys ? HashScalar(entry.Key, member) : 0, Add(entry.Value, member.Item));
             hash = member.IsOrdered ? Combine(hash, item) : hash + item;
         }

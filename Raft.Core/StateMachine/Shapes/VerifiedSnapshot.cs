@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Raft.Core.StateMachine.Pieces;
 
 namespace Raft.Core.StateMachine.Shapes;
 
@@ -8,6 +9,9 @@ namespace Raft.Core.StateMachine.Shapes;
 internal sealed class VerifiedSnapshot : IStateMachineSnapshot
 {
     private const int SegmentBytes = 64 << 10;
+
+    /// <summary>How much JSON of a collection is read back at once.</summary>
+    private const int PieceBytes = 32 << 10;
 
     private readonly object _state;
     private readonly JsonTypeInfo _type;
@@ -42,35 +46,73 @@ internal sealed class VerifiedSnapshot : IStateMachineSnapshot
     }
 
     /// <exception cref="NotSupportedException">The snapshot would not restore the state.</exception>
+    /// <exception cref="OutOfMemoryException">There is no memory for a piece, or for a copy that is needed.</exception>
     public void WriteTo(Stream content, CancellationToken cancellationToken)
     {
-        (Pipe json, StateFingerprint original) = _copy ?? Serialize(cancellationToken);
-        foreach (string member in original.FindInvalidText())
+        if (_copy is { } copy)
         {
-            _reader.ReportInvalidText(member);
+            VerifyWhole(() => copy, content, cancellationToken);
         }
-
-        json.Reader.TryRead(out ReadResult all);
-        json.Reader.AdvanceTo(all.Buffer.Start);
-        using Stream input = PipeReader.Create(all.Buffer).AsStream();
-        StateFingerprint restored = Explain(() => new StateFingerprint(_reader.Read(input), _type, cancellationToken));
-        if (original.FindDifference(restored) is { } difference)
+        else if (_type.Options.ReferenceHandler is not null)
         {
-            throw new NotSupportedException(difference);
+            VerifyWhole(() => Serialize(cancellationToken), content, cancellationToken);
         }
-
-        foreach (string member in original.FindChangedComparers(restored))
+        else if (!WriteInPieces(content, cancellationToken))
         {
-            _reader.ReportChangedComparer(member);
-        }
-
-        foreach (ReadOnlyMemory<byte> segment in all.Buffer)
-        {
-            content.Write(segment.Span);
+            VerifyWhole(() => Serialize(cancellationToken), Stream.Null, cancellationToken);
         }
     }
 
     public void Dispose() { }
+
+    private static bool IsCausedByState(Exception error) => error is not (OperationCanceledException or OutOfMemoryException);
+
+    /// <summary>Writes all of the JSON, and returns whether it is verified.</summary>
+    private bool WriteInPieces(Stream content, CancellationToken cancellationToken)
+    {
+        var check = new PieceCheck(_state, _reader, PieceBytes, cancellationToken);
+        using var output = new PieceStream(content, check);
+        try
+        {
+            JsonSerializer.Serialize(output, _state, _type);
+        }
+        catch (Exception error) when (IsCausedByState(error) && !output.HasDestinationFailed)
+        {
+            throw Explain(error);
+        }
+
+        return check.Finish();
+    }
+
+    private void VerifyWhole(Func<(Pipe, StateFingerprint)> serialize, Stream content, CancellationToken cancellationToken)
+    {
+        try
+        {
+            (Pipe json, StateFingerprint original) = serialize();
+            json.Reader.TryRead(out ReadResult all);
+            json.Reader.AdvanceTo(all.Buffer.Start);
+            using Stream input = PipeReader.Create(all.Buffer).AsStream();
+            StateFingerprint restored = Explain(() => new StateFingerprint(_reader.Read(input), _type, cancellationToken));
+            if (_reader.Compare(original, restored) is { } difference)
+            {
+                throw new NotSupportedException(difference);
+            }
+
+            foreach (ReadOnlyMemory<byte> segment in all.Buffer)
+            {
+                content.Write(segment.Span);
+            }
+        }
+        catch (OutOfMemoryException error)
+        {
+            throw new InsufficientMemoryException(
+                "The node ran out of memory for a second copy of the state. A snapshot needs one only if the state is mutable, a "
+                    + "constructor copies a large collection, or a member is not restored exactly. "
+                    + "Correct that, or raise the memory limit.",
+                error
+            );
+        }
+    }
 
     /// <summary>The pipe is a buffer that, unlike an array, can exceed 2 GiB.</summary>
     private (Pipe, StateFingerprint) Serialize(CancellationToken cancellationToken) =>
@@ -88,13 +130,18 @@ internal sealed class VerifiedSnapshot : IStateMachineSnapshot
         {
             return step();
         }
-        catch (Exception error) when (error is not (OperationCanceledException or OutOfMemoryException))
+        catch (Exception error) when (IsCausedByState(error))
         {
-            IEnumerable<string> causes = StateShape
-                .Of(_type)
-                .Problems.Where(static problem => problem.PreventsRestore)
-                .Select(static problem => problem.Text);
-            throw new NotSupportedException(string.Join(' ', [.. causes, $"The round trip through JSON failed: {error.Message}"]), error);
+            throw Explain(error);
         }
+    }
+
+    private NotSupportedException Explain(Exception error)
+    {
+        IEnumerable<string> causes = StateShape
+            .Of(_type)
+            .Problems.Where(static problem => problem.PreventsRestore)
+            .Select(static problem => problem.Text);
+        return new(string.Join(' ', [.. causes, $"The round trip through JSON failed: {error.Message}"]), error);
     }
 }
