@@ -80,6 +80,12 @@ public sealed partial class RaftNode
 
     private void OnSnapshotAbandoned(Exception error)
     {
+        if (error is OutOfMemoryException and not InsufficientMemoryException)
+        {
+            error = new InsufficientMemoryException(
+                "The node ran out of memory while it took a snapshot. Raise its memory limit to three times what its state takes.", error);
+        }
+
         (_snapshotFailures, _snapshotFailure) = (_snapshotFailures + 1, error);
         LogSnapshotAbandoned(error, _snapshotFailures, _core.LogBase.Index);
         _apply.OnSnapshotLost();

@@ -179,6 +179,10 @@ internal sealed class AdminRoutes(AdminCluster cluster)
         {
             throw new AdminException(StatusCodes.Status409Conflict, error.Message, error);
         }
+        catch (Exception error) when (!response.HasStarted && !aborted.IsCancellationRequested && AdminReply.Of(error) is null)
+        {
+            throw new AdminException(StatusCodes.Status500InternalServerError, $"The backup failed. {error.Message}", error);
+        }
     }
 
     private static string? GroupOf(HttpContext context) =>

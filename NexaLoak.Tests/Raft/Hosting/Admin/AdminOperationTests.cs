@@ -5,6 +5,7 @@ using NexaLoak.Tests.Node.Versions;
 using NUnit.Framework;
 using Raft.Core.Groups;
 using Raft.Core.Hosting;
+using Raft.Core.Log;
 using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;
 using Raft.Core.StateMachine;
@@ -65,6 +66,18 @@ internal sealed class AdminOperationTests
         await using var restored = new MemoryStorage();
         await ClusterBackup.RestoreAsync(new MemoryStream(backup), restored, new([new NodeId(1)]));
         Assert.That(backup.AsSpan().IndexOf("2B"u8), Is.Positive, "the snapshot has version 2's format and the command");
+    }
+
+    [TestCase(true, "The node ran out of memory while it took a snapshot")]
+    [TestCase(false, "The disk is full")]
+    public async Task A_failed_backup_names_its_cause(bool lacksMemory, string cause)
+    {
+        await using var nodes = new AdminNodes(1);
+        nodes.Register = raft => raft.Services.AddSingleton<IStateMachine>(new Unsaved(lacksMemory));
+        await nodes.FoundAsync();
+        JsonElement failure = await nodes.ExpectAsync(500, 1, "GET", "/raft/backup");
+        Assert.That(failure.GetProperty("error").GetString(), Does.StartWith($"The backup failed. {cause}"));
+        Assert.That(nodes.Node(1).Status.SnapshotFailure?.Message, Does.StartWith(cause));
     }
 
     [Test]
@@ -278,4 +291,16 @@ internal sealed class AdminOperationTests
     }
 
     private static int Number(JsonElement json, string name) => json.GetProperty(name).GetInt32();
+
+    private sealed class Unsaved(bool lacksMemory) : ISnapshotStateMachine
+    {
+        public ReadOnlyMemory<byte> Apply(in Entry entry) => default;
+
+        public IStateMachineSnapshot Capture() =>
+            StateMachineSnapshot.WrittenBy(content =>
+                content.Write(lacksMemory ? new byte[int.MaxValue] : throw new IOException("The disk is full."))
+            );
+
+        public void Restore(Stream content) => throw new NotSupportedException();
+    }
 }
