@@ -8,6 +8,12 @@ namespace Raft.Core.Node;
 // What the node does about replicas whose states differ. The comparison adds nothing to the log, so older versions are not affected.
 public sealed partial class RaftNode
 {
+    /// <summary>
+    /// The JSON of a typed state that the periodic comparisons may hash. A budget in bytes, unlike one in measured time, does not stretch
+    /// the pause on a busy or suspended machine.
+    /// </summary>
+    private const long ComparedBytesPerSecond = 256 << 10;
+
     /// <summary><c>null</c> unless the state machine supplies a checksum.</summary>
     private readonly (ChecksumReplica Replica, ChecksumLeader Leader)? _checksums;
     private RestartCheck? _restartCheck;
@@ -39,8 +45,13 @@ public sealed partial class RaftNode
         {
             IsNew = _storage.Recovered.IsEmpty,
         };
-        long intervalTicks = Math.Max(_options.ChecksumInterval.Ticks / _tick.Ticks, _options.Raft.ElectionTicks);
-        return (replica, new ChecksumLeader(_core, replica, Send, intervalTicks, _options.Raft.ElectionTicks));
+        return (replica, new ChecksumLeader(_core, replica, Send, ChecksumPauseTicks, _options.Raft.ElectionTicks));
+    }
+
+    private long ChecksumPauseTicks(long stateBytes)
+    {
+        TimeSpan budgeted = TimeSpan.FromSeconds(_options.HasFixedChecksumInterval ? 0 : stateBytes / ComparedBytesPerSecond);
+        return Math.Max(Math.Max(_options.ChecksumInterval.Ticks, budgeted.Ticks) / _tick.Ticks, _options.Raft.ElectionTicks);
     }
 
     private void TickChecksums()

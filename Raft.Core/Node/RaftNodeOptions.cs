@@ -47,9 +47,13 @@ public sealed record RaftNodeOptions
 
     /// <summary>
     /// Pause between comparisons of the replicas, if the state machine is an <see cref="StateMachine.IStateChecksum"/>. Greater than zero;
-    /// a value below the election timeout counts as that timeout.
+    /// a value below the election timeout counts as that timeout. Unless you set it, the pause for a typed state is at least 4 s for each
+    /// MiB of its JSON, which limits the checksums to less than 1 % of a core.
     /// </summary>
-    public TimeSpan ChecksumInterval { get; init; } = TimeSpan.FromSeconds(10);
+    public TimeSpan ChecksumInterval { get; init => (field, HasFixedChecksumInterval) = (value, true); } = TimeSpan.FromSeconds(10);
+
+    /// <summary><see cref="ChecksumInterval"/> was set explicitly.</summary>
+    internal bool HasFixedChecksumInterval { get; private init; }
 
     /// <summary>
     /// A node that starts before this time serves even if it has not reproduced its earlier state, unless a majority has another one.

@@ -82,7 +82,14 @@ public sealed class RaftHostOptions
     public TimeSpan MaxStaleness { get; set; } = TimeSpan.FromSeconds(1);
 
     /// <inheritdoc cref="RaftNodeOptions.ChecksumInterval"/>
-    public TimeSpan ChecksumInterval { get; set; } = TimeSpan.FromSeconds(10);
+    public TimeSpan ChecksumInterval
+    {
+        get => FixedChecksumInterval ?? TimeSpan.FromSeconds(10);
+        set => FixedChecksumInterval = value;
+    }
+
+    /// <summary><c>null</c> unless <see cref="ChecksumInterval"/> was set.</summary>
+    internal TimeSpan? FixedChecksumInterval { get; set; }
 
     /// <inheritdoc cref="RaftNodeOptions.AcceptChangedStateUntil"/>
     public DateTimeOffset? AcceptChangedStateUntil { get; set; }

@@ -17,7 +17,9 @@ internal static class RaftSectionBinder
     public static void Bind(IConfigurationSection section, RaftHostOptions options)
     {
         (RaftOptions consensus, RaftGroupOptions groups) = (options.Consensus with { }, options.Groups with { });
+        TimeSpan? checksumInterval = options.FixedChecksumInterval;
         section.Bind(options);
+        options.FixedChecksumInterval = section[nameof(options.ChecksumInterval)] is null ? checksumInterval : options.ChecksumInterval;
         options.Consensus = CopyConfigured(section.GetSection(nameof(options.Consensus)), options.Consensus, consensus);
         options.Groups = CopyConfigured(section.GetSection(nameof(options.Groups)), options.Groups, groups);
     }

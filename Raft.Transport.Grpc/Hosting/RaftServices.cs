@@ -87,7 +87,10 @@ public static partial class RaftServices
     }
 
     /// <summary>Converts validated host options to the node's options.</summary>
-    internal static RaftNodeOptions NodeOptions(RaftHostOptions options) => new()
+    internal static RaftNodeOptions NodeOptions(RaftHostOptions options) =>
+        options.FixedChecksumInterval is { } interval ? CopyOptions(options) with { ChecksumInterval = interval } : CopyOptions(options);
+
+    private static RaftNodeOptions CopyOptions(RaftHostOptions options) => new()
     {
         Id = new NodeId(options.NodeId),
         Configuration = options.Configuration(),
@@ -96,7 +99,6 @@ public static partial class RaftServices
         Raft = options.Consensus,
         Snapshots = options.Snapshots,
         MaxStaleness = options.MaxStaleness,
-        ChecksumInterval = options.ChecksumInterval,
         AcceptChangedStateUntil = options.AcceptChangedStateUntil,
         ClusterId = options.ClusterId,
         MailboxCapacity = options.MailboxCapacity,

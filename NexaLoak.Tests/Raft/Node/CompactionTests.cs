@@ -72,6 +72,7 @@ internal sealed class CompactionTests
     [TestCase("Consensus:MaxTrailingEntries", "1000000", 2)]
     [TestCase("Groups:SnapshotBytes", "4194304", 3)]
     [TestCase("Groups:TrailingEntries", "1000", 4)]
+    [TestCase("ChecksumInterval", "00:00:10", 5)]
     public void Only_a_configured_key_is_explicit_even_with_its_default_value(string key, string value, int position)
     {
         RaftHostOptions options = RaftSettings.Bind(
@@ -91,6 +92,7 @@ internal sealed class CompactionTests
             options.Consensus.MaxTrailingBytes is null,
             options.Groups.HasFixedSnapshots,
             options.Groups.HasFixedTrailing,
+            RaftServices.NodeOptions(options).HasFixedChecksumInterval,
         ];
         Assert.That(isExplicit, Is.EqualTo(isExplicit.Select((_, i) => i == position)));
     }

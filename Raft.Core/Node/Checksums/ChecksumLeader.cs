@@ -10,9 +10,15 @@ namespace Raft.Core.Node.Checksums;
 /// <param name="core">The node's core.</param>
 /// <param name="own">This node's replica.</param>
 /// <param name="send">Sends a message.</param>
-/// <param name="intervalTicks">From the end of a comparison to the next; at least an election timeout.</param>
+/// <param name="pauseTicks">From the end of a comparison to the next, by the state's size; at least an election timeout.</param>
 /// <param name="electionTicks">The election timeout.</param>
-internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<Message> send, long intervalTicks, int electionTicks)
+internal sealed class ChecksumLeader(
+    RaftCore core,
+    ChecksumReplica own,
+    Action<Message> send,
+    Func<long, long> pauseTicks,
+    int electionTicks
+)
 {
     /// <summary>How many election timeouts to wait for missing responses, excluding the time to compute this node's checksum.</summary>
     private const int AnswerElections = 2;
@@ -91,7 +97,7 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
     private bool IsRoundDue() =>
         Round is null
         || (_isRequested && _closedAt is not null)
-        || _ticks - _closedAt >= intervalTicks
+        || _ticks - _closedAt >= pauseTicks(Round.Own?.Size ?? 0)
         || (core.IsSnapshotHeld && _ticks - _closedAt > electionTicks);
 
     private bool HasState(NodeId member) => core.Configuration.Contains(member) && !core.Configuration.IsWitness(member);
