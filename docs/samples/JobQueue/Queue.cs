@@ -1,11 +1,11 @@
-using System.Collections.Immutable;
+using Raft.Core.StateMachine;
 
 namespace JobQueue;
 
 /// <summary>All jobs that are not done.</summary>
 /// <param name="Last">Id of the newest job.</param>
 /// <param name="Jobs">The jobs by id, the oldest first.</param>
-internal sealed record Queue(long Last, ImmutableSortedDictionary<long, Job> Jobs);
+internal sealed record Queue(long Last, Table<long, Job> Jobs);
 
 /// <summary>Something to do.</summary>
 /// <param name="Id">Its number.</param>

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Raft.Core.StateMachine;
-using Values = System.Collections.Immutable.ImmutableDictionary<string, string>;
+using Values = Raft.Core.StateMachine.Table<string, string>;
 
 namespace KeyValue;
 
