@@ -1,12 +1,16 @@
-using System.Collections.Immutable;
 using Raft.Core.StateMachine;
 
 namespace Raft.Jepsen.Simulation.Nodes.Updates;
 
-/// <summary>A typed state machine that stores its accounts as <typeparamref name="TAccount"/>.</summary>
-internal sealed class Bank<TAccount>(BankHost host, Func<AccountView, TAccount> store, Func<TAccount, AccountView> view)
-    : JsonStateMachine<ImmutableDictionary<string, TAccount>, Payment, TAccount>(ImmutableDictionary<string, TAccount>.Empty),
-        IBank
+/// <summary>A typed state machine that stores its accounts as <typeparamref name="TAccount"/> in a <typeparamref name="TState"/>.</summary>
+internal sealed class Bank<TState, TAccount>(
+    BankHost host,
+    TState empty,
+    Func<TState, string, TAccount, TState> set,
+    Func<AccountView, TAccount> store,
+    Func<TAccount, AccountView> view
+) : JsonStateMachine<TState, Payment, TAccount>(empty), IBank
+    where TState : class, IReadOnlyDictionary<string, TAccount>
 {
     private readonly BankCode _code = host.Code;
 
@@ -18,7 +22,7 @@ internal sealed class Bank<TAccount>(BankHost host, Func<AccountView, TAccount> 
 
     protected override int VersionOf(Payment command) => 1;
 
-    protected override (ImmutableDictionary<string, TAccount>, TAccount) Apply(ImmutableDictionary<string, TAccount> state, Payment command)
+    protected override (TState, TAccount) Apply(TState state, Payment command)
     {
         bool isFixed = _code == BankCode.GatedFix && ActiveVersion >= 2;
         host.History.Add(LogIndex, command, isFixed);
@@ -30,11 +34,11 @@ internal sealed class Bank<TAccount>(BankHost host, Func<AccountView, TAccount> 
                 known is not null || isFixed || _code == BankCode.ChangedResult
                     ? view(state[from])
                     : throw new KeyNotFoundException(command.To);
-            state = state.SetItem(from, store(payer with { Balance = payer.Balance - amount }));
+            state = set(state, from, store(payer with { Balance = payer.Balance - amount }));
             amount -= _code == BankCode.ChangedEffect ? 1 : 0;
         }
 
-        state = state.SetItem(command.To, store(new(payee.Balance + amount, payee.Credits + 1, command.Note ?? payee.Note)));
+        state = set(state, command.To, store(new(payee.Balance + amount, payee.Credits + 1, command.Note ?? payee.Note)));
         return (state, state[command.From ?? command.To]);
     }
 }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Raft.Core.Node;
 using Raft.Core.Sessions;
+using Raft.Core.StateMachine;
 
 namespace Raft.Jepsen.Simulation.Nodes.Updates;
 
@@ -43,23 +44,14 @@ internal sealed class BankHost(NodeWorld world, BankCluster cluster, RaftNodeOpt
 
         Bank = Code switch
         {
-            BankCode.AddedMembers => new Bank<Extended>(
-                this,
+            BankCode.AddedMembers => CreateBank<Extended>(
                 view => new(view.Balance, view.Credits, view.Note),
                 kept => new(kept.Balance, kept.Credits, kept.Note)
             ),
-            BankCode.RenamedInCode => new Bank<Aliased>(
-                this,
-                view => new(view.Balance, view.Credits),
-                kept => new(kept.Cents, kept.Credits)
-            ),
-            BankCode.RenamedMember => new Bank<Renamed>(
-                this,
-                view => new(view.Balance, view.Credits),
-                kept => new(kept.Cents, kept.Credits)
-            ),
-            BankCode.RemovedMember => new Bank<Reduced>(this, view => new(view.Balance), kept => new(kept.Balance, 0)),
-            _ => new Bank<Account>(this, view => new(view.Balance, view.Credits), kept => new(kept.Balance, kept.Credits)),
+            BankCode.RenamedInCode => CreateBank<Aliased>(view => new(view.Balance, view.Credits), kept => new(kept.Cents, kept.Credits)),
+            BankCode.RenamedMember => CreateBank<Renamed>(view => new(view.Balance, view.Credits), kept => new(kept.Cents, kept.Credits)),
+            BankCode.RemovedMember => CreateBank<Reduced>(view => new(view.Balance), kept => new(kept.Balance, 0)),
+            _ => CreateBank<Account>(view => new(view.Balance, view.Credits), kept => new(kept.Balance, kept.Credits)),
         };
         return new HostedProcess(
             CreateNode(cluster.HasSessions ? SessionStateMachine.Over(Bank) : Bank, clock, scheduler),
@@ -67,6 +59,18 @@ internal sealed class BankHost(NodeWorld world, BankCluster cluster, RaftNodeOpt
             scheduler
         );
     }
+
+    /// <summary>A third of the programs have an immutable dictionary, so clusters and updates mix it with tables.</summary>
+    private IBank CreateBank<T>(Func<AccountView, T> store, Func<T, AccountView> view) =>
+        ((int)Id.Value + (int)Code + Version) % 3 == 0
+            ? new Bank<ImmutableDictionary<string, T>, T>(this, [], static (state, key, value) => state.SetItem(key, value), store, view)
+            : new Bank<Table<string, T>, T>(
+                this,
+                Table<string, T>.Empty,
+                static (state, key, value) => state.SetItem(key, value),
+                store,
+                view
+            );
 
     private sealed record Account(long Balance, int Credits);
 
