@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using NexaLoak.Benchmarks.Cluster.Workload;
 using Raft.Core.StateMachine;
-using Values = System.Collections.Immutable.ImmutableDictionary<string, string>;
+using Values = Raft.Core.StateMachine.Table<string, string>;
 
 namespace NexaLoak.Benchmarks.Cluster.Own.Node;
 
