@@ -3,7 +3,7 @@ namespace NexaLoak.Benchmarks.Cluster.Footprint;
 /// <summary>Readings of a process's CPU time.</summary>
 internal sealed class CpuTrace
 {
-    private const double BusyShare = 0.05;
+    private const double BusyShare = 0.03;
 
     private readonly List<(TimeSpan At, TimeSpan Used)> _readings = [];
 
