@@ -105,14 +105,26 @@ public sealed class RaftSession : IAsyncDisposable
                 throw new ProposalDroppedException(ProposalStatus.Overloaded, "The session's window stayed full.");
             }
 
-            ReadOnlyMemory<byte> answer = default;
-            Action onUnknown = () => request.OutcomeUnknown = true;
-            await _sender.RetryAsync(
-                () => _sender.TrySendAsync(
-                    _client.Encode(request), bytes => _client.TryComplete(request, bytes, out answer), began, onUnknown, cancellationToken),
-                began,
-                onUnknown,
-                cancellationToken).ConfigureAwait(false);
+            // Nearly every command succeeds at once. The frames and closures of the retry loop would be a third of its garbage.
+            (Task<bool>? failed, ReadOnlyMemory<byte> answer) = (null, default);
+            if (_sender.Forwarder is { } node)
+            {
+                try
+                {
+                    ProposalResult result = await node.ForwardAsync(_client.Encode(request), cancellationToken).ConfigureAwait(false);
+                    failed = _client.TryComplete(request, result.Reply, out answer) ? null : Task.FromResult(false);
+                }
+                catch (Exception error) when (error is not OperationCanceledException)
+                {
+                    failed = Task.FromException<bool>(error);
+                }
+            }
+
+            if (failed is not null || _sender.Forwarder is null)
+            {
+                answer = await RetryAsync(request, began, failed, cancellationToken).ConfigureAwait(false);
+            }
+
             Volatile.Write(ref _used, 1);
             return answer;
         }
@@ -157,6 +169,21 @@ public sealed class RaftSession : IAsyncDisposable
     /// <summary>A session that is gone is closed, whoever did it.</summary>
     private static bool TakeClosed(ReadOnlyMemory<byte> bytes)
         => SessionCodec.DecodeReply(bytes).Status == SessionStatus.SessionExpired || TakeDone(bytes);
+
+    private async ValueTask<ReadOnlyMemory<byte>> RetryAsync(
+        SessionRequest request, long began, Task<bool>? first, CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte> answer = default;
+        Action onUnknown = () => request.OutcomeUnknown = true;
+        await _sender.RetryAsync(
+            () => _sender.TrySendAsync(
+                _client.Encode(request), bytes => _client.TryComplete(request, bytes, out answer), began, onUnknown, cancellationToken),
+            began,
+            onUnknown,
+            cancellationToken,
+            first).ConfigureAwait(false);
+        return answer;
+    }
 
     private bool TakeKeptAlive(ReadOnlyMemory<byte> bytes)
     {

@@ -44,6 +44,9 @@ internal sealed class SessionSender
 
     public TimeProvider Time { get; }
 
+    /// <summary>The node whose <see cref="IRaft.ForwardAsync"/> is a whole attempt; <c>null</c> if commands take another way.</summary>
+    public IRaft? Forwarder => Options.Route is null ? _raft : null;
+
     /// <summary>Sends a command until it is answered.</summary>
     /// <param name="encode">Encodes one attempt.</param>
     /// <param name="take">Handles a reply; returns false if the command must be sent again.</param>
@@ -75,15 +78,21 @@ internal sealed class SessionSender
         => TimeSpan.FromMilliseconds(Math.Clamp((Options.RetryFor - Time.GetElapsedTime(began)).TotalMilliseconds, 0, int.MaxValue));
 
     /// <summary>Repeats an attempt until it returns true, or the time of the call that began at <paramref name="began"/> is over.</summary>
-    public async ValueTask RetryAsync(Func<ValueTask<bool>> attempt, long began, Action? onUnknown, CancellationToken cancellationToken)
+    /// <param name="attempt">Makes an attempt.</param>
+    /// <param name="began">A timestamp.</param>
+    /// <param name="onUnknown">Called when an attempt ends without a response.</param>
+    /// <param name="cancellationToken">Ends the attempts.</param>
+    /// <param name="first">The outcome of a first attempt that the caller has made.</param>
+    public async ValueTask RetryAsync(
+        Func<ValueTask<bool>> attempt, long began, Action? onUnknown, CancellationToken cancellationToken, Task<bool>? first = null)
     {
         bool unknown = false;
-        while (true)
+        for (; ; first = null)
         {
             Exception refusal;
             try
             {
-                if (await attempt().ConfigureAwait(false))
+                if (first is null ? await attempt().ConfigureAwait(false) : await first.ConfigureAwait(false))
                 {
                     return;
                 }
