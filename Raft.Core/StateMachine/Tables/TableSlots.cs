@@ -14,12 +14,12 @@ namespace Raft.Core.StateMachine.Tables;
 internal sealed class TableSlots<TKey, TValue>
     where TKey : notnull
 {
-    private const int ChunkBits = 12;
+    private const int ChunkBits = 11;
     private const int ChunkLength = 1 << ChunkBits;
     private const int Removed = 1;
 
     /// <summary>Chunks let the table grow without copying its entries. Only the first one starts short.</summary>
-    private volatile Slot[][] _chunks;
+    private volatile Chunk[] _chunks;
 
     /// <summary>Linear probing. A cell is 0, or 1 more than the slot that a key had last.</summary>
     private volatile int[] _index;
@@ -27,7 +27,7 @@ internal sealed class TableSlots<TKey, TValue>
 
     public TableSlots(int capacity)
     {
-        _chunks = [new Slot[Math.Clamp(capacity, 2, ChunkLength)]];
+        _chunks = [Chunk.Of(Math.Clamp(capacity, 2, ChunkLength))];
         _index = new int[BitOperations.RoundUpToPowerOf2((uint)(capacity + (capacity / 2) + 4))];
     }
 
@@ -64,8 +64,9 @@ internal sealed class TableSlots<TKey, TValue>
     /// <summary>Returns false if a write after <paramref name="stamp"/> has changed the slot. The entry may then be torn.</summary>
     public bool TryRead(int slot, int stamp, out TableEntry<TKey, TValue> entry)
     {
-        ref Slot stored = ref At(slot);
-        (TKey key, TValue value) = (stored.Key, stored.Value);
+        Chunk chunk = _chunks[slot >> ChunkBits];
+        ref Slot stored = ref chunk.Slots[slot & (ChunkLength - 1)];
+        (TKey key, TValue value) = (stored.Key, chunk.Values[slot & (ChunkLength - 1)].Value);
         Volatile.ReadBarrier();
         int state = Volatile.Read(ref stored.State);
         entry = new(key, value, stored.Hash, (state & Removed) == 0 ? slot : -1);
@@ -86,6 +87,13 @@ internal sealed class TableSlots<TKey, TValue>
         return slot;
     }
 
+    /// <summary>Adds a key that has never had a slot, before any reader knows these slots.</summary>
+    public void Append(in TableEntry<TKey, TValue> entry)
+    {
+        Reserve();
+        Insert(entry with { Slot = _used }, FindFreeCell(entry.Hash, _index), stamp: 0);
+    }
+
     /// <summary>Does the part of moving a key to another slot that can fail, and returns the cell for <see cref="Insert"/>.</summary>
     public int Prepare(in TableEntry<TKey, TValue> entry)
     {
@@ -103,11 +111,8 @@ internal sealed class TableSlots<TKey, TValue>
     /// <summary>Stores an entry in the next free slot, or in one that its key had before.</summary>
     public void Insert(in TableEntry<TKey, TValue> entry, int cell, int stamp)
     {
-        if (entry.Slot == _used)
-        {
-            At(entry.Slot).Hash = entry.Hash;
-        }
-
+        // A slot that is used again gets the hash that it has, so readers see no change.
+        At(entry.Slot).Hash = entry.Hash;
         Replace(entry, stamp);
         _used = Math.Max(_used, entry.Slot + 1);
         Volatile.Write(ref _index[cell], entry.Slot + 1);
@@ -115,36 +120,56 @@ internal sealed class TableSlots<TKey, TValue>
 
     public void Replace(in TableEntry<TKey, TValue> entry, int stamp)
     {
-        ref Slot stored = ref BeginWrite(entry.Slot, stamp << 1);
-        (stored.Key, stored.Value) = (entry.Key, entry.Value);
+        ref Slot stored = ref Write(entry.Slot, stamp << 1, entry.Value);
+
+        // A needless store would make the garbage collector scan the keys too.
+        if (typeof(TKey).IsValueType || !ReferenceEquals(stored.Key, entry.Key))
+        {
+            stored.Key = entry.Key;
+        }
     }
 
-    public void Remove(int slot, int stamp) => BeginWrite(slot, (stamp << 1) | Removed).Value = default!;
+    public void Remove(int slot, int stamp) => Write(slot, (stamp << 1) | Removed, default!);
 
     private static int After(int cell, int[] index) => (cell + 1) & (index.Length - 1);
 
-    private ref Slot At(int slot) => ref _chunks[slot >> ChunkBits][slot & (ChunkLength - 1)];
-
-    private ref Slot BeginWrite(int slot, int state)
+    private static int FindFreeCell(int hash, int[] index)
     {
-        ref Slot stored = ref At(slot);
+        int cell = hash & (index.Length - 1);
+        while (index[cell] > 0)
+        {
+            cell = After(cell, index);
+        }
+
+        return cell;
+    }
+
+    private ref Slot At(int slot) => ref _chunks[slot >> ChunkBits].Slots[slot & (ChunkLength - 1)];
+
+    private ref Slot Write(int slot, int state, TValue value)
+    {
+        Chunk chunk = _chunks[slot >> ChunkBits];
+        ref Slot stored = ref chunk.Slots[slot & (ChunkLength - 1)];
         Volatile.Write(ref stored.State, state);
         Volatile.WriteBarrier();
+        chunk.Values[slot & (ChunkLength - 1)].Value = value;
         return ref stored;
     }
 
     /// <summary>Makes room for one more slot.</summary>
     private void Reserve()
     {
-        (int chunk, Slot[][] chunks) = (_used >> ChunkBits, _chunks);
-        if (chunk == chunks.Length)
+        Chunk[] chunks = _chunks;
+        if (_used >> ChunkBits == chunks.Length)
         {
-            _chunks = [.. chunks, new Slot[ChunkLength]];
+            _chunks = [.. chunks, Chunk.Of(ChunkLength)];
         }
-        else if (chunk == 0 && chunks[0] is var first && _used == first.Length)
+        else if (chunks is [var first] && _used == first.Slots.Length)
         {
-            Array.Resize(ref first, Math.Min(2 * _used, ChunkLength));
-            _chunks = [first];
+            Chunk larger = Chunk.Of(Math.Min(2 * _used, ChunkLength));
+            first.Slots.CopyTo(larger.Slots, 0);
+            first.Values.CopyTo(larger.Values, 0);
+            _chunks = [larger];
         }
 
         if (3L * _used >= 2L * _index.Length)
@@ -160,23 +185,31 @@ internal sealed class TableSlots<TKey, TValue>
         {
             if (content > 0)
             {
-                int cell = At(content - 1).Hash & (larger.Length - 1);
-                while (larger[cell] > 0)
-                {
-                    cell = After(cell, larger);
-                }
-
-                larger[cell] = content;
+                larger[FindFreeCell(At(content - 1).Hash, larger)] = content;
             }
         }
 
         _index = larger;
     }
 
+    /// <summary>
+    /// The values lie apart from the keys. Each garbage collection scans the memory around recently written references, and that is the
+    /// largest cost of a large table.
+    /// </summary>
+    private readonly record struct Chunk(Slot[] Slots, Stored[] Values)
+    {
+        public static Chunk Of(int length) => new(new Slot[length], new Stored[length]);
+    }
+
+    /// <summary>An array of references would check the type of each value that is stored.</summary>
+    private struct Stored
+    {
+        public TValue Value;
+    }
+
     private struct Slot
     {
         public TKey Key;
-        public TValue Value;
         public int Hash;
 
         /// <summary>Twice the stamp, and the bit <see cref="Removed"/>.</summary>

@@ -36,7 +36,7 @@ internal sealed class TableStore<TKey, TValue>(int capacity)
         }
         else
         {
-            Slots.Insert(entry with { Slot = Slots.Used }, Slots.Prepare(entry), stamp: 0);
+            Slots.Append(entry);
         }
     }
 

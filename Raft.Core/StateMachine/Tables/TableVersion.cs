@@ -67,7 +67,7 @@ internal sealed class TableVersion<TKey, TValue>(
         var copy = new TableStore<TKey, TValue>(count);
         foreach (TableEntry<TKey, TValue> entry in ListEntries())
         {
-            copy.Fill(entry with { Slot = -1 });
+            copy.Slots.Append(entry);
         }
 
         return copy.Share();
