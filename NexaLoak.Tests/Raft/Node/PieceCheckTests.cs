@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
@@ -81,21 +82,22 @@ internal sealed partial class PieceCheckTests
     }
 
     [Test]
-    public void No_damaged_byte_passes()
+    public void No_damaged_byte_of_a_dictionary_of_scalars_passes()
+    {
+        Table<string, int> state = Table<string, int>.Empty.AddRange(Numbers().Take(30));
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(state);
+        Assert.That(Passes(state, json));
+        Assert.That(FindUnnoticedDamage(state, json), Is.Empty);
+    }
+
+    [Test]
+    public void No_damaged_byte_of_nested_collections_passes()
     {
         var state = Box(Table<int, Holder<ImmutableList<int>>>.Empty.Add(1, new([.. Enumerable.Range(10, 90)])).Add(2, new([3])));
-        SnapshotReader reader = ReaderOf(state, JsonSerializerOptions.Default);
-        byte[] json = JsonSerializer.SerializeToUtf8Bytes(state, reader.Type);
-        Assert.That(Passes(json));
-        Assert.That(Enumerable.Range(0, json.Length).Where(i => Passes([.. json[..i], (byte)(json[i] ^ 1), .. json[(i + 1)..]])), Is.Empty);
-        Assert.That(Passes([.. json[..^22], .. json[^19..]]), Is.False, "The last item is missing.");
-
-        bool Passes(byte[] text)
-        {
-            var check = new PieceCheck(state, reader, pieceBytes: 20, CancellationToken.None);
-            check.Append(text);
-            return check.Finish();
-        }
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(state);
+        Assert.That(Passes(state, json));
+        Assert.That(FindUnnoticedDamage(state, json), Is.Empty);
+        Assert.That(Passes(state, Encoding.UTF8.GetBytes(JsonSerializer.Serialize(state).Replace(",99]", "]"))), Is.False);
     }
 
     [Test]
@@ -150,6 +152,16 @@ internal sealed partial class PieceCheckTests
 
     private static SnapshotReader ReaderOf(object state, JsonSerializerOptions json) =>
         new(state, JsonContract.Harden(json).GetTypeInfo(state.GetType()), static _ => { });
+
+    private static bool Passes(object state, byte[] json)
+    {
+        var check = new PieceCheck(state, ReaderOf(state, JsonSerializerOptions.Default), pieceBytes: 20, CancellationToken.None);
+        check.Append(json);
+        return check.Finish();
+    }
+
+    private static IEnumerable<int> FindUnnoticedDamage(object state, byte[] json) =>
+        Enumerable.Range(0, json.Length).Where(i => Passes(state, [.. json[..i], (byte)(json[i] ^ 1), .. json[(i + 1)..]]));
 
     /// <returns>The result, and the most items that one write has made the check create.</returns>
     private static (bool IsVerified, int MostCreated) Check(object state, JsonSerializerOptions json, int writeBytes)

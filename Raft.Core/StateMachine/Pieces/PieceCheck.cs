@@ -52,9 +52,14 @@ internal sealed class PieceCheck(object state, SnapshotReader reader, int pieceB
     {
         try
         {
-            if (_hasFailed || _open[0].Part is { IsCollection: true })
+            if (_hasFailed || _depth > 0)
             {
-                return !_hasFailed;
+                return false;
+            }
+
+            if (_open[0].Part is { IsCollection: true })
+            {
+                return true;
             }
 
             List<object> verified = TakePlaceholders(after: 0);
@@ -66,6 +71,13 @@ internal sealed class PieceCheck(object state, SnapshotReader reader, int pieceB
             return false;
         }
     }
+
+    /// <summary>Scalars have value equality, so a dictionary of them seldom needs the slower fingerprints.</summary>
+    private static bool HasEqualScalars(object restored, StatePart part) =>
+        SupportedTypes.IsScalar(part.Info.ElementType!)
+        && restored is IDictionary pairs
+        && pairs.Count == part.Items.Count
+        && part.Items.TrueForAll(item => pairs[item.Key]?.Equals(item.Value) == true);
 
     /// <summary>Keys that come back as equal ones are still distinct from those of the other pieces.</summary>
     private static bool HasKeys(object restored, StatePart part) =>
@@ -202,11 +214,7 @@ internal sealed class PieceCheck(object state, SnapshotReader reader, int pieceB
         Add(empty[1..]);
         List<object> verified = TakePlaceholders(after: container.Start);
         object restored = reader.ReadPiece(_text.AsSpan(container.Start.._length), part.Info.Type, isRoot: false, verified)!;
-        if (
-            !part.TryRead(container.Count)
-            || !HasKeys(restored, part)
-            || !Matches(Fingerprint(part.Items), Fingerprint(StateFingerprint.ListItems(restored, part.Info)))
-        )
+        if (!part.TryRead(container.Count) || !(HasEqualScalars(restored, part) || (HasKeys(restored, part) && HasFingerprint())))
         {
             return false;
         }
@@ -220,6 +228,8 @@ internal sealed class PieceCheck(object state, SnapshotReader reader, int pieceB
         }
 
         return !(isLast && part.TryRead(1));
+
+        bool HasFingerprint() => Matches(Fingerprint(part.Items), Fingerprint(StateFingerprint.ListItems(restored, part.Info)));
 
         StateFingerprint Fingerprint(IEnumerable<DictionaryEntry> items) => new(items, part.Member, part.Info, verified, cancellationToken);
     }
