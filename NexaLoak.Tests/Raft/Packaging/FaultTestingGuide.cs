@@ -7,7 +7,8 @@ namespace NexaLoak.Tests.Packaging;
 /// <summary>The key-value sample with the changes of the fault-testing guide, and the installed tool that tests it.</summary>
 internal sealed class FaultTestingGuide
 {
-    private const string Proposal = "await raft.ForwardAsync(command, ct);";
+    private const string Proposal = "await client.ProposeAsync(command, ct);";
+    private const string WithoutSession = "SessionCodec.Encode(SessionCommand.Plain(DateTimeOffset.UtcNow, command))";
 
     private readonly string[] _diffs =
     [
@@ -36,11 +37,12 @@ internal sealed class FaultTestingGuide
         Array.ForEach(bug == Bug.ReadWithoutBarrier ? _diffs : _diffs[..^1], diff => Replace(Without('+', diff), Without('-', diff)));
         if (bug == Bug.AnswerBeforeCommit)
         {
-            Replace(Proposal, "raft.TryForward(command);");
+            Replace(Proposal, $"raft.TryForward({WithoutSession});");
         }
         else if (bug == Bug.RetryWithoutSession)
         {
-            Replace(Proposal, $$"""while (true) { try { {{Proposal}} break; } catch (OutcomeUnknownException) { } }""");
+            string attempt = $"await raft.ForwardAsync({WithoutSession}, ct);";
+            Replace(Proposal, $$"""while (true) { try { {{attempt}} break; } catch (OutcomeUnknownException) { } }""");
         }
 
         foreach ((string name, string text) in _files)

@@ -12,8 +12,8 @@ if (args is ["work", var name, _, ..])
     return;
 }
 
-// The first argument disables the configuration file watcher, which would otherwise process every write to the Raft log.
-var builder = WebApplication.CreateBuilder(["--hostBuilder:reloadConfigOnChange=false", .. args]);
+// An empty node asks its peers before it starts a cluster, and no watcher of configuration files sees each write to the log.
+var builder = WebApplication.CreateBuilder(["--Raft:WaitForAllFounders=true", "--hostBuilder:reloadConfigOnChange=false", .. args]);
 builder.Services.AddRaft(builder.Configuration.GetSection("Raft"))
     .UseGrpcTransport().UseFasterStorage(builder.Configuration["Data"] ?? "data/raft").UseSessions<Jobs>();
 builder.Services.AddHealthChecks().AddRaft();

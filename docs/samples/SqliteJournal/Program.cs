@@ -6,6 +6,8 @@ using SqliteJournal;
 
 string[] defaults =
 [
+    // An empty node asks its peers before it starts a cluster.
+    "--Raft:WaitForAllFounders=true",
     // The configuration file watcher would otherwise process every write to the Raft log.
     "--hostBuilder:reloadConfigOnChange=false",
     // A start reads the whole log, and compaction copies no state: keep the log short.
