@@ -211,7 +211,7 @@ public sealed partial class RaftCore
     /// </summary>
     private bool MayCampaign
         => !IsWithdrawn && !IsRejoining && !IsStateDiverged && !_isSuperseded && !_toldRemoved && _configurations.MayStillBeFullVoter(Id)
-            && _log.LastId.Term >= MinLogTerm && _log.LastIndex >= MinLogIndex;
+            && !_isHalted && _log.LastId.Term >= MinLogTerm && _log.LastIndex >= MinLogIndex;
 
     /// <summary>True for a voter that stays and may lead.</summary>
     private bool IsEligible(NodeId id) => Configuration.IsIncomingVoter(id) && !Configuration.IsWitness(id) && !IsDivergedPeer(id);

@@ -13,6 +13,7 @@ public sealed partial class RaftCore
     private bool _isSuspended;
     private bool _hasLostEntries;
     private bool _isSuperseded;
+    private bool _isHalted;
 
     /// <summary>This node lost data and is not readmitted yet. It neither votes nor campaigns.</summary>
     internal bool IsRejoining => _isSuspended || _hasLostEntries;
@@ -64,6 +65,13 @@ public sealed partial class RaftCore
         {
             BecomeFollower(Term, NodeId.None);
         }
+    }
+
+    /// <summary>Keeps this node from leading for good, and makes it forget its leader. The caller passes it no further messages.</summary>
+    internal void Halt()
+    {
+        _isHalted = true;
+        BecomeFollower(Term, NodeId.None);
     }
 
     /// <summary>Makes a leader forget what it knows of a member's log, and appends the marker.</summary>

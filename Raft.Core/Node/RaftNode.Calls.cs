@@ -52,6 +52,11 @@ public sealed partial class RaftNode
             return ValueTask.FromException(new RaftStoppedException(StopReason));
         }
 
+        if (_isHalted)
+        {
+            return ValueTask.FromException(new NotLeaderException(NodeId.None, Identity.LostDataRule.Explanation));
+        }
+
         RaftStatus view = _view;
         if (view.IsStateDiverged)
         {

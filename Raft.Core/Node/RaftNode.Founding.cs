@@ -27,6 +27,14 @@ public sealed partial class RaftNode
             && _storage.Recovered.LastIndex <= 1
             && _identity is { Own.Cluster.IsNone: true };
 
+    private void WarnOfUnsafeStart()
+    {
+        if (_options is { HasChosenFirstStart: false, Configuration.Members.Count: > 1 } && _identity is not null)
+        {
+            LogUnsafeStart();
+        }
+    }
+
     private void FollowFounding() => _isFounding = _isFounding && _identity!.Own.Cluster.IsNone;
 
     private void TickFounding()
@@ -83,6 +91,13 @@ public sealed partial class RaftNode
 
         return (int)Math.Max(common, 1);
     }
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "If most nodes start without their data, they form a new, empty cluster and serve it. Set Raft:WaitForAllFounders=true "
+            + "on all nodes, which is safe in a running cluster"
+    )]
+    private partial void LogUnsafeStart();
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The new cluster starts with state machine version {Version}")]
     private partial void LogFirstVersion(int version);

@@ -15,10 +15,12 @@ public sealed partial class RaftNode
     private (NodeId Peer, bool IsSuperseded, string Text, long Tick)? _conflict;
     private NodeId[] _rejoiningMembers = [];
     private bool _isRejoining;
+    private volatile bool _isHalted;
 
     /// <summary>A former member that comes back does not affect a node that has a leader.</summary>
     private string? IdentityConflict
-        => _conflict is { } conflict && (_core.Leader.IsNone || _core.Configuration.Contains(conflict.Peer)) ? conflict.Text : null;
+        => _isHalted ? LostDataRule.Explanation
+            : _conflict is { } conflict && (_core.Leader.IsNone || _core.Configuration.Contains(conflict.Peer)) ? conflict.Text : null;
 
     private IdentityGuard? CreateIdentityGuard()
     {
@@ -30,11 +32,19 @@ public sealed partial class RaftNode
 
         ClusterConfiguration founders = _options.WaitForAllFounders ? _options.Configuration : ClusterConfiguration.Empty;
         var own = new OwnIdentity(_core, _storage.StorageId, _storage.Recovered.Identity.Span, founders);
-        return new IdentityGuard(_core, own, Send, OnConflict);
+
+        // A peer retries a connection every second, and a call must still succeed within its five election timeouts.
+        long listenTicks = Math.Min(3L * _options.Raft.ElectionTicks, TimeSpan.TicksPerSecond * 3 / _tick.Ticks);
+        return new IdentityGuard(_core, own, Send, OnConflict, listenTicks) { MayHalt = _options.GroupMetrics is null };
     }
 
     private void OnConflict(HistoryConflict conflict)
     {
+        if (_identity?.Own.IsHalted == true)
+        {
+            return;
+        }
+
         // One conflict is shown at a time. One that stops this node takes the place of any other.
         if (_conflict is { } known && (known.IsSuperseded || !conflict.IsSuperseded))
         {
@@ -80,6 +90,7 @@ public sealed partial class RaftNode
     private void FollowIdentity()
     {
         _identity?.FollowCore();
+        FollowHalt();
         FollowFounding();
         if (_isRejoining == _core.IsRejoining)
         {
@@ -95,6 +106,20 @@ public sealed partial class RaftNode
         else
         {
             LogReadmitted();
+        }
+    }
+
+    private void FollowHalt()
+    {
+        if (!_isHalted && (_identity?.Own.IsHalted == true || _options.CatalogNode?._isHalted == true))
+        {
+            _isHalted = true;
+            _core.Halt();
+            PublishView();
+            if (_options.CatalogNode is null)
+            {
+                LogConflict(LostDataRule.Explanation);
+            }
         }
     }
 

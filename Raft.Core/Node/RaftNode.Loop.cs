@@ -227,7 +227,7 @@ public sealed partial class RaftNode
     private void Receive(in Message message)
     {
         _metrics.OnReceived(message.Type);
-        if (_identity?.Admits(message) == false)
+        if (_identity?.Admits(message) == false || _isHalted)
         {
             return;
         }

@@ -173,6 +173,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         }
 
         CompareFounders();
+        WarnOfUnsafeStart();
         var listener = new Listener(this);
         _storage.Start(listener);
         _transport.UpdateMembers(_core.Configuration);

@@ -24,9 +24,13 @@ public sealed record RaftNodeOptions
     /// <summary>
     /// With an empty storage, bootstrap only after every other founder has answered that it has no history; otherwise join their cluster.
     /// The same settings then serve for the first start and after a lost disk. The first start needs all founders, not just a majority.
-    /// Requires a storage with a <see cref="Storage.IRaftStorage.StorageId"/>.
+    /// A sole founder instead listens for former peers for three election timeouts, or at most 3 s. Requires a storage with a
+    /// <see cref="Storage.IRaftStorage.StorageId"/>. If it is not set either way, a founder with peers logs a warning.
     /// </summary>
-    public bool WaitForAllFounders { get; init; }
+    public bool WaitForAllFounders { get; init => (field, HasChosenFirstStart) = (value, true); }
+
+    /// <summary><see cref="WaitForAllFounders"/> was set explicitly.</summary>
+    internal bool HasChosenFirstStart { get; private init; }
 
     /// <summary>Length of a tick, at most a minute. Heartbeats and election timeouts are multiples of it (<see cref="RaftOptions"/>).</summary>
     public TimeSpan TickInterval { get; init; } = TimeSpan.FromMilliseconds(100);

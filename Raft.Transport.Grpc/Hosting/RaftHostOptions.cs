@@ -37,7 +37,15 @@ public sealed class RaftHostOptions
     public bool Join { get; set; }
 
     /// <inheritdoc cref="RaftNodeOptions.WaitForAllFounders"/>
-    public bool WaitForAllFounders { get; set; }
+    /// <remarks>If it is not set, it is on for a sole founder, whose first start then needs no other node.</remarks>
+    public bool WaitForAllFounders
+    {
+        get => ChosenWaitForAllFounders == true;
+        set => ChosenWaitForAllFounders = value;
+    }
+
+    /// <summary><c>null</c> unless <see cref="WaitForAllFounders"/> was set.</summary>
+    internal bool? ChosenWaitForAllFounders { get; set; }
 
     /// <summary>
     /// The bearer token that callers of <see cref="RaftAdminEndpoints.MapRaftAdmin"/> must send: at least 16 printable ASCII characters,

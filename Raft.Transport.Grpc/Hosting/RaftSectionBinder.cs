@@ -17,9 +17,10 @@ internal static class RaftSectionBinder
     public static void Bind(IConfigurationSection section, RaftHostOptions options)
     {
         (RaftOptions consensus, RaftGroupOptions groups) = (options.Consensus with { }, options.Groups with { });
-        TimeSpan? checksumInterval = options.FixedChecksumInterval;
+        (TimeSpan? checksumInterval, bool? waits) = (options.FixedChecksumInterval, options.ChosenWaitForAllFounders);
         section.Bind(options);
         options.FixedChecksumInterval = section[nameof(options.ChecksumInterval)] is null ? checksumInterval : options.ChecksumInterval;
+        options.ChosenWaitForAllFounders = section[nameof(options.WaitForAllFounders)] is null ? waits : options.WaitForAllFounders;
         options.Consensus = CopyConfigured(section.GetSection(nameof(options.Consensus)), options.Consensus, consensus);
         options.Groups = CopyConfigured(section.GetSection(nameof(options.Groups)), options.Groups, groups);
     }

@@ -87,14 +87,20 @@ public static partial class RaftServices
     }
 
     /// <summary>Converts validated host options to the node's options.</summary>
-    internal static RaftNodeOptions NodeOptions(RaftHostOptions options) =>
-        options.FixedChecksumInterval is { } interval ? CopyOptions(options) with { ChecksumInterval = interval } : CopyOptions(options);
+    /// <param name="options">What was not set stays unset.</param>
+    /// <param name="canWait">The storage has the ID that a founder needs in order to wait.</param>
+    internal static RaftNodeOptions NodeOptions(RaftHostOptions options, bool canWait = false)
+    {
+        RaftNodeOptions node = CopyOptions(options);
+        node = options.FixedChecksumInterval is { } interval ? node with { ChecksumInterval = interval } : node;
+        bool? waits = options.ChosenWaitForAllFounders ?? (canWait && node.Configuration.Members.Count == 1 ? true : null);
+        return waits is null ? node : node with { WaitForAllFounders = waits.Value };
+    }
 
     private static RaftNodeOptions CopyOptions(RaftHostOptions options) => new()
     {
         Id = new NodeId(options.NodeId),
         Configuration = options.Configuration(),
-        WaitForAllFounders = options.WaitForAllFounders,
         TickInterval = options.TickInterval,
         Raft = options.Consensus,
         Snapshots = options.Snapshots,
@@ -123,13 +129,14 @@ public static partial class RaftServices
                 $"{storage.GetType().Name} does not support {nameof(HostedNode)}.{nameof(HostedNode.Beginning)}, so nothing was restored.");
         }
 
+        RaftNodeOptions node = NodeOptions(options, canWait: storage.StorageId != 0);
         if (provider.GetService<AsyncNodeFactory>() is { } create)
         {
-            return create(NodeOptions(options), storage, Require<IRaftTransport>(provider, "transport, such as UseGrpcTransport"));
+            return create(node, storage, Require<IRaftTransport>(provider, "transport, such as UseGrpcTransport"));
         }
 
         return new RaftNode(
-            NodeOptions(options),
+            node,
             storage,
             provider.GetService<CatalogTransport>()?.Value ?? Require<IRaftTransport>(provider, "transport, such as UseGrpcTransport"),
             provider.GetService<IStateMachine>() ?? new NoStateMachine(),

@@ -186,6 +186,9 @@ internal static class NodeServices
         options.ClusterId = configuration.Cluster;
         options.NodeId = configuration.Self.Id.Value;
         options.Join = joins;
+
+        // Setup founds a fleet explicitly, and makes every later server join.
+        options.WaitForAllFounders = false;
         foreach (MemberConfiguration member in configuration.Members)
         {
             options.Peers.Add(member.Id.ToString(), member.SeedAddress);

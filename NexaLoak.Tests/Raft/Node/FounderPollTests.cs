@@ -33,10 +33,28 @@ internal sealed class FounderPollTests
     }
 
     [Test]
-    public async Task A_sole_founder_waits_for_no_other()
+    public async Task A_sole_founder_needs_no_other()
     {
         await using var cluster = new NodeCluster(1, configure: options => options with { WaitForAllFounders = true });
         await WriteEverywhereAsync(cluster, "alone");
+    }
+
+    [TestCase(null, 1)]
+    [TestCase(true, 0)]
+    [TestCase(false, 0)]
+    public async Task A_founder_warns_unless_its_first_start_was_chosen(bool? waits, int warnings)
+    {
+        using var log = new LogSink();
+        var options = new RaftNodeOptions { Id = One, Configuration = Founders };
+        await using var node = new RaftNode(
+            waits is null ? options : options with { WaitForAllFounders = waits.Value },
+            new MemoryStorage(),
+            new Raft.Core.Transport.InMemoryNetwork().CreateTransport(One),
+            new JournalMachine(),
+            logger: log.CreateLogger<RaftNode>()
+        );
+        node.Start();
+        Assert.That(log.Warnings.Count(static line => line.Contains("Set Raft:WaitForAllFounders=true")), Is.EqualTo(warnings));
     }
 
     [Test]

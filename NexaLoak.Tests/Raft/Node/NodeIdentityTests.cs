@@ -182,7 +182,7 @@ internal sealed class NodeIdentityTests
     }
 
     [Test]
-    public async Task A_second_bootstrap_and_a_survivor_of_the_first_refuse_each_other()
+    public async Task A_second_bootstrap_halts_when_a_survivor_of_the_first_reaches_it()
     {
         await using var cluster = new NodeCluster(3);
         await cluster.ProposeAsync("first");
@@ -198,7 +198,10 @@ internal sealed class NodeIdentityTests
         await Eventually.Holds(() => cluster[cluster.Ids[2]].Status.IdentityConflict is not null, "the survivor is refused");
         Assert.That(cluster[cluster.Ids[2]].Status.IdentityConflict, Does.Contain("This node has the original data"));
         Assert.That(cluster[cluster.Ids[2]].Status.IdentityConflict, Does.Contain("copy both data directories"));
-        await cluster.ProposeAsync("goes on");
+        await Eventually.Holds(
+            () => cluster.Ids[..2].All(id => RaftHealth.Evaluate(cluster[id].Status).Reason == LostDataRule.Explanation),
+            "the new side halts, and says why");
+        Assert.That(cluster.Nodes.Select(node => node.Status.Leader), Is.All.EqualTo(NodeId.None));
         Assert.That(cluster[cluster.Ids[2]].Status.Role, Is.Not.EqualTo(Role.Leader));
         Assert.That(cluster.Machines[cluster.Ids[2]].Commands, Has.No.Member("second"));
     }

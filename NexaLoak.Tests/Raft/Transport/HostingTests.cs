@@ -201,6 +201,25 @@ public sealed class HostingTests
         Assert.That(RaftServices.NodeOptions(options), Is.EqualTo(expected));
     }
 
+    [TestCase(null, 1, true, true, true)]
+    [TestCase(null, 1, false, false, false)]
+    [TestCase(null, 2, true, false, false)]
+    [TestCase("false", 1, true, false, true)]
+    [TestCase("true", 2, true, true, true)]
+    public void A_sole_founder_waits_unless_it_is_told_not_to(string? setting, int founders, bool canWait, bool waits, bool isChosen)
+    {
+        Dictionary<string, string?> settings = ValidSettings().Where(static pair => !pair.Key.Contains("Peers")).ToDictionary();
+        Array.ForEach([.. Enumerable.Range(1, founders)], id => settings[$"Raft:Peers:{id}"] = $"https://127.0.0.1:700{id}");
+        if (setting is not null)
+        {
+            settings["Raft:WaitForAllFounders"] = setting;
+        }
+
+        RaftNodeOptions options = RaftServices.NodeOptions(Options(settings), canWait);
+
+        Assert.That((options.WaitForAllFounders, options.HasChosenFirstStart), Is.EqualTo((waits, isChosen)));
+    }
+
     [TestCase("MailboxCapacity", "11", nameof(RaftNodeOptions.MailboxCapacity), 11)]
     [TestCase("MailboxBytes", "5000000", nameof(RaftNodeOptions.MailboxBytes), 5_000_000L)]
     [TestCase("EventCapacity", "12", nameof(RaftNodeOptions.EventCapacity), 12)]

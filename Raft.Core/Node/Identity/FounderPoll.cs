@@ -26,10 +26,15 @@ internal sealed class FounderPoll
     private volatile NodeId[] _awaited = [];
     private bool _isOpen;
     private ulong _round;
+    private long _ticksToListen;
 
-    public FounderPoll(RaftCore core, OwnIdentity own, Action<Message> send)
+    /// <param name="core">The node's core.</param>
+    /// <param name="own">The node's record.</param>
+    /// <param name="send">Sends a message.</param>
+    /// <param name="listenTicks">How long a sole founder, which has no node to ask, waits for a call from a former peer.</param>
+    public FounderPoll(RaftCore core, OwnIdentity own, Action<Message> send, long listenTicks)
     {
-        (_core, _own, _send) = (core, own, send);
+        (_core, _own, _send, _ticksToListen) = (core, own, send, own.Founders.Members.Count == 1 ? listenTicks : 0);
         _isOpen = !own.Founders.IsEmpty && IsEmpty;
         if (_isOpen)
         {
@@ -102,7 +107,7 @@ internal sealed class FounderPoll
             Send(founder, Question, Token);
         }
 
-        if (_awaited.Length > 0)
+        if (_awaited.Length > 0 || _ticksToListen-- > 0)
         {
             return false;
         }

@@ -12,7 +12,9 @@ namespace Raft.Core.Node.Identity;
 /// <param name="own">The node's record.</param>
 /// <param name="send">Sends a message.</param>
 /// <param name="onConflict">Told of each message that shows a different history.</param>
-internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Message> send, Action<HistoryConflict> onConflict)
+/// <param name="listenTicks">See <see cref="FounderPoll"/>.</param>
+internal sealed class IdentityGuard(
+    RaftCore core, OwnIdentity own, Action<Message> send, Action<HistoryConflict> onConflict, long listenTicks)
 {
     /// <summary>Stands for the storage of a peer that sends no identity.</summary>
     private const ulong UnknownStorage = ulong.MaxValue;
@@ -25,7 +27,10 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
 
     public OwnIdentity Own => own;
 
-    public FounderPoll Poll { get; } = new(core, own, send);
+    public FounderPoll Poll { get; } = new(core, own, send, listenTicks);
+
+    /// <summary>False for the replica of a group, which stops when its catalog does.</summary>
+    public required bool MayHalt { get; init; }
 
     /// <summary>False while the log holds at most the bootstrap entry: such a node can still join any history.</summary>
     /// <remarks>A seeded state may be at that index too. Unlike a snapshot of the bootstrap entry, it comes with a cluster ID.</remarks>
@@ -39,6 +44,11 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
     public bool Admits(in Message message)
     {
         PeerIdentity peer = Update(message);
+        if (MayHalt && !own.IsHalted && LostDataRule.Applies(core, own, message, peer) && HasHistory)
+        {
+            own.Halt();
+        }
+
         if (peer.Record is { } theirs
             && (peer.Verdict == IdentityVerdict.Foreign || (theirs.Cluster != own.Cluster && IsNotice(message) && message.Reject)))
         {
@@ -55,7 +65,8 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
 
         bool isResponse = message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse or MessageType.SnapshotResponse;
         bool isCall = message.Type is MessageType.ReadIndexRequest or MessageType.ForwardedProposal or MessageType.ProposalResponse;
-        if (peer.Verdict != IdentityVerdict.Accepted && !(peer.Verdict == IdentityVerdict.Rejoining && (isResponse || isCall)))
+        if (own.IsHalted
+            || (peer.Verdict != IdentityVerdict.Accepted && !(peer.Verdict == IdentityVerdict.Rejoining && (isResponse || isCall))))
         {
             Notify(message.From, peer);
             return false;
@@ -88,6 +99,12 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
         {
             _members = core.CommittedConfiguration;
             own.Merge();
+
+            // Their rosters may have come before this node knew the new members, and it has kept no admission of those.
+            foreach (PeerIdentity peer in _peers.Values)
+            {
+                peer.JudgedAt = -1;
+            }
         }
 
         FollowOwnVote();
@@ -179,7 +196,8 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
         {
             peer.NextNoticeAt = _ticks + 1;
             bool isForeign = peer.Verdict == IdentityVerdict.Foreign;
-            send(new Message { Type = MessageType.HeartbeatResponse, From = core.Id, To = id, Reject = isForeign });
+            ulong kind = own.IsHalted ? LostDataRule.HaltNotice : 0;
+            send(new Message { Type = MessageType.HeartbeatResponse, From = core.Id, To = id, Reject = isForeign, LogIndex = kind });
         }
     }
 

@@ -17,6 +17,7 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
     private const byte Version = 1;
     private const byte DivergedFlag = 1;
     private const byte CopiedFlag = 2;
+    private const byte HaltedFlag = 4;
 
     public IdentityRecord(ClusterIdentity cluster, ulong storage, StorageRoster roster)
         : this(cluster, storage, roster.Digest, roster)
@@ -28,6 +29,9 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
 
     /// <summary>The state came from a snapshot, and no comparison has agreed since. Stored like <see cref="IsDiverged"/>.</summary>
     public bool IsCopied { get; init; }
+
+    /// <summary>This history was bootstrapped over lost data, and must not go on. Stored like <see cref="IsDiverged"/>.</summary>
+    public bool IsHalted { get; init; }
 
     /// <summary>The term of the last recovery, which reset the roster; 0 if there was none. Older versions do not say.</summary>
     public ulong? RecoveryTerm { get; init; }
@@ -49,9 +53,9 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
                 Write(ref rest, member.Value, generation, storage);
             }
 
-            if (IsDiverged || IsCopied || RecoveryTerm is not null)
+            if (IsDiverged || IsCopied || IsHalted || RecoveryTerm is not null)
             {
-                Write(ref rest, (IsDiverged ? DivergedFlag : 0ul) | (IsCopied ? CopiedFlag : 0ul));
+                Write(ref rest, (IsDiverged ? DivergedFlag : 0ul) | (IsCopied ? CopiedFlag : 0ul) | (IsHalted ? HaltedFlag : 0ul));
             }
 
             if (RecoveryTerm is { } recoveryTerm)
@@ -82,6 +86,7 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
         ulong flags = Leb128.TryRead(ref rest, out ulong read) ? read : 0;
         record = record with { RecoveryTerm = Leb128.TryRead(ref rest, out ulong recoveryTerm) ? recoveryTerm : null };
         record = record with { MinLogIndex = Leb128.TryRead(ref rest, out ulong minLogIndex) ? minLogIndex : 0 };
+        record = record with { IsHalted = (flags & HaltedFlag) != 0 };
         return roster is null ? null
             : record with { Roster = roster, IsDiverged = (flags & DivergedFlag) != 0, IsCopied = (flags & CopiedFlag) != 0 };
     }

@@ -22,7 +22,7 @@ internal sealed class OwnIdentity
         {
             IdentityRecord record = IdentityRecord.Decode(stored)
                 ?? throw new StorageCorruptedException("The storage's identity record is damaged, or a newer version wrote it.");
-            (Cluster, IsDiverged, IsCopied) = (record.Cluster, record.IsDiverged, record.IsCopied);
+            (Cluster, IsDiverged, IsCopied, IsHalted) = (record.Cluster, record.IsDiverged, record.IsCopied, record.IsHalted);
             (RecoveryTerm, core.MinLogIndex) = (record.RecoveryTerm ?? 0, record.MinLogIndex);
             SetRoster(Normalize(record.Roster ?? StorageRoster.Empty));
         }
@@ -42,6 +42,12 @@ internal sealed class OwnIdentity
 
     /// <inheritdoc cref="IdentityRecord.IsCopied"/>
     public bool IsCopied { get; private set; }
+
+    /// <inheritdoc cref="IdentityRecord.IsHalted"/>
+    public bool IsHalted { get; private set; }
+
+    /// <summary>A restore or a recovery has chosen this history.</summary>
+    public bool IsDeliberate => Cluster.FirstTerm != 0 || RecoveryTerm != 0;
 
     /// <summary>The term of the last recovery that this node has heard of.</summary>
     private ulong RecoveryTerm
@@ -86,6 +92,12 @@ internal sealed class OwnIdentity
             (IsDiverged, IsCopied) = (isDiverged, isCopied);
             Store();
         }
+    }
+
+    public void Halt()
+    {
+        IsHalted = true;
+        Store();
     }
 
     public void SetMinLogIndex(ulong index)
@@ -152,6 +164,6 @@ internal sealed class OwnIdentity
         (_short, _full) = (null, null);
         Version++;
         var record = new IdentityRecord(Cluster, Storage, Roster) { RecoveryTerm = RecoveryTerm, MinLogIndex = _core.MinLogIndex };
-        return _core.WriteIdentity((record with { IsDiverged = IsDiverged, IsCopied = IsCopied }).Encode());
+        return _core.WriteIdentity((record with { IsDiverged = IsDiverged, IsCopied = IsCopied, IsHalted = IsHalted }).Encode());
     }
 }

@@ -105,13 +105,15 @@ public static class QuorumRecovery
     }
 
     /// <summary>
-    /// A survivor alone begins a new history. With others it keeps the cluster ID, since they may start on their old data.
+    /// A survivor alone begins a new history, and so does one that has halted. Otherwise it keeps the cluster ID, since the others may
+    /// start on their old data.
     /// </summary>
     private static byte[] IdentityAfter(QuorumRecoveryPlan plan, IRaftStorage storage)
     {
-        ClusterIdentity cluster = plan.After.Members.Count == 1
+        IdentityRecord? stored = IdentityRecord.Decode(storage.Recovered.Identity.Span);
+        ClusterIdentity cluster = plan.After.Members.Count == 1 || stored?.IsHalted == true
             ? ClusterIdentity.Derive(plan.Appended, plan.After, storage.StorageId)
-            : IdentityRecord.Decode(storage.Recovered.Identity.Span)?.Cluster ?? default;
+            : stored?.Cluster ?? default;
         ulong generation = Admission.GenerationAt(plan.Appended.Term, plan.Appended.Index);
         var roster = new StorageRoster([new Admission(plan.Survivor, generation, storage.StorageId)]);
         return new IdentityRecord(cluster, storage.StorageId, roster) { RecoveryTerm = plan.Appended.Term }.Encode();

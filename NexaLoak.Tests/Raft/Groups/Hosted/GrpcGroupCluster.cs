@@ -5,6 +5,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Raft.Core.Groups;
+using Raft.Core.Node;
 using Raft.Storage.Faster;
 using Raft.Transport.Grpc.Hosting;
 
@@ -30,6 +31,8 @@ internal sealed class GrpcGroupCluster : IAsyncDisposable
     public string Root => _root.Path;
 
     public RaftGroups this[int node] => _apps[node].Services.GetRequiredService<RaftGroups>();
+
+    public IRaft Catalog(int node) => _apps[node].Services.GetRequiredService<IRaft>();
 
     public async Task StartAsync(params int[] nodes)
     {
