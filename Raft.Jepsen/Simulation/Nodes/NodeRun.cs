@@ -1,3 +1,4 @@
+using Raft.Jepsen.Simulation.Nodes.Losses;
 using Raft.Jepsen.Simulation.Nodes.Updates;
 
 namespace Raft.Jepsen.Simulation.Nodes;
@@ -13,6 +14,7 @@ internal sealed class NodeRun
     private readonly ulong _seed;
     private readonly NodeWorld _world;
     private readonly NodeWorld _updateWorld;
+    private readonly NodeWorld _lossWorld;
     private readonly NodeCluster _cluster;
     private readonly NodeCalls _calls;
     private readonly NodeClients _clients;
@@ -29,6 +31,7 @@ internal sealed class NodeRun
         _seed = seed;
         _world = new NodeWorld(seed, log);
         _updateWorld = new NodeWorld(~seed, log);
+        _lossWorld = new NodeWorld(Hash.Mix(seed), log);
         _cluster = new NodeCluster(_world, mutant);
         _calls = new NodeCalls(_world);
         _clients = new NodeClients(_world, _cluster, _calls);
@@ -41,7 +44,8 @@ internal sealed class NodeRun
         _status = new StatusChecks(_world, _cluster, _operator.Groups);
     }
 
-    public IReadOnlyList<long> Occurrences => [.. _world.Occurrences.Zip(_updateWorld.Occurrences, static (one, other) => one + other)];
+    public IReadOnlyList<long> Occurrences =>
+        [.. _world.Occurrences.Select((count, i) => count + _updateWorld.Occurrences[i] + _lossWorld.Occurrences[i])];
 
     /// <param name="duration">Microseconds of faults.</param>
     public SimulationResult Run(long duration)
@@ -60,6 +64,8 @@ internal sealed class NodeRun
             RunRestarts(duration / 4);
             UpdateRun.Draw(_updateWorld, _cluster.Mutant);
             _world.Record(_updateWorld.TraceHash);
+            LossRun.Draw(_lossWorld);
+            _world.Record(_lossWorld.TraceHash);
         }
         catch (Exception error)
         {
