@@ -1,6 +1,7 @@
 using Raft.Core.Log;
 using Raft.Core.Membership;
 using Raft.Core.Node.Restarts;
+using Raft.Core.Node.Rules;
 using Raft.Core.Node.Scheduling;
 using Raft.Core.Node.Snapshots;
 using Raft.Core.StateMachine;
@@ -56,6 +57,9 @@ internal abstract class ApplyLoop
         protected get => IsWitness ? null : field;
         set;
     }
+
+    /// <summary>Checks each state in a fault test; <c>null</c> in production. Set it before the loop runs.</summary>
+    public RuleCheck? Rules { get; set; }
 
     /// <summary>Highest index applied.</summary>
     public ulong Applied => Volatile.Read(ref _applied);
@@ -124,6 +128,10 @@ internal abstract class ApplyLoop
     /// <summary>Compares the state with the stored record, if that has a checksum for the applied index.</summary>
     protected Task CompareReplayAsync(CancellationToken cancellationToken)
         => Guard?.Replay is { } replay && replay.IsDue(_applied) ? replay.CompareAsync(_applied, cancellationToken) : Task.CompletedTask;
+
+    /// <summary>In a fault test, checks a state that no command has led to.</summary>
+    protected Task CheckLoadedAsync(ulong index, CancellationToken cancellationToken)
+        => Rules?.CheckLoadedAsync(index, cancellationToken) ?? Task.CompletedTask;
 
     /// <summary>Reads entries from the storage. Returns false when a leader's snapshot has replaced them.</summary>
     protected bool TryRead(ulong from, ulong upTo, List<Entry> into)

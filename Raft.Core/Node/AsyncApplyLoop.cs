@@ -71,6 +71,11 @@ internal sealed class AsyncApplyLoop(
     {
         _resumeAfter = await stateMachine.OpenAsync(Recovered, cancellationToken).ConfigureAwait(false);
         (_openedAt, _isOpen) = (_resumeAfter, true);
+        if (_resumeAfter.Index >= (Recovered.Snapshot?.Id.Index ?? 0))
+        {
+            await CheckLoadedAsync(_resumeAfter.Index, cancellationToken).ConfigureAwait(false);
+        }
+
         if (Recovered.Snapshot is not { } snapshot)
         {
             return;
@@ -142,6 +147,7 @@ internal sealed class AsyncApplyLoop(
                 _gathered.Count >= MaxBatchEntries
                 || _gatheredBytes >= MaxBatchBytes
                 || ChangesVersion(entry)
+                || Rules?.SplitsBatches == true
                 || Guard?.Replay.IsDue(entry.Index) == true
             )
             {
@@ -174,6 +180,7 @@ internal sealed class AsyncApplyLoop(
         long startedAt = metrics.ApplyStart();
         CommandBatch batch = stateMachine.CreateBatch(CollectionsMarshal.AsSpan(_gathered));
         await stateMachine.ApplyAsync(batch, _gathered[0].Index, _gathered[^1].Index, cancellationToken).ConfigureAwait(false);
+        await (Rules?.CheckAsync(_gathered, cancellationToken) ?? Task.CompletedTask).ConfigureAwait(false);
         for (int i = 0; i < _gathered.Count; i++)
         {
             OnApplied(_gathered[i], batch.GetReply(i));
@@ -198,6 +205,7 @@ internal sealed class AsyncApplyLoop(
             {
                 UseVersionOf(snapshot.Configuration);
                 await stateMachine.RestoreAsync(snapshot, cancellationToken).ConfigureAwait(false);
+                await CheckLoadedAsync(snapshot.Id.Index, cancellationToken).ConfigureAwait(false);
                 Guard?.OnRestored(snapshot);
             }
         }

@@ -27,7 +27,9 @@ public sealed partial class RaftNode
     {
         if ((_observed = IStateMachineWrapper.Find<IObservedStateMachine>(stateMachine)) is not null)
         {
-            _observed.Attach(new StateMachineObserver(_metrics, () => _guard?.IsTrusted != false, FindWaitError, _time, _logger));
+            _observed.Attach(
+                new StateMachineObserver(_metrics, _apply.Rules, () => _guard?.IsTrusted != false, FindWaitError, _time, _logger)
+            );
         }
     }
 

@@ -141,6 +141,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _snapshotReceiver = CreateReceiver();
         _apply = createApplyLoop(this);
         _apply.Versioned = _versions.Machine;
+        _apply.Rules = Rules.RuleCheck.Create(stateMachine, options);
         _clock = stateMachine is ITimedStateMachine timed
             ? new ClusterClock(_core, timed, _time, _electionTimeout * ForwardPatience)
             : null;

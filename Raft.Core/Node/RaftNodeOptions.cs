@@ -128,6 +128,12 @@ public sealed record RaftNodeOptions
     /// <summary>For a node of <c>RaftGroups</c>: the highest version at which the group may start. Called by the node's loop.</summary>
     internal Func<int>? MaxFirstVersion { get; init; }
 
+    /// <summary>For a node of <c>RaftGroups</c>: the name of its group.</summary>
+    internal string? GroupName { get; init; }
+
+    /// <summary>Where to report broken rules to <c>raft-jepsen run</c>; <c>null</c> in production, where no rule is checked.</summary>
+    internal string? ViolationDirectory { get; init; } = Environment.GetEnvironmentVariable(Rules.ViolationReport.DirectoryVariable);
+
     /// <summary>Checks the values.</summary>
     /// <exception cref="ValidationException">A value is out of its bounds; the message names it and the bound.</exception>
     public void Validate()

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Raft.Core.Node.Rules;
 using Raft.Core.StateMachine;
 using Raft.Core.StateMachine.Shapes;
 
@@ -7,6 +8,7 @@ namespace Raft.Core.Node;
 /// <summary>Logs and counts the problems of a node's typed state machine.</summary>
 internal sealed partial class StateMachineObserver(
     NodeMetrics metrics,
+    RuleCheck? rules,
     Func<bool> isStateTrusted,
     Func<Exception?> findWaitError,
     TimeProvider time,
@@ -31,6 +33,7 @@ internal sealed partial class StateMachineObserver(
         }
 
         metrics.OnApplyFailed();
+        rules?.OnApplyFailed(failure);
         if (time.GetElapsedTime(_recentSince) >= TimeSpan.FromSeconds(1))
         {
             _recent.Clear();

@@ -32,6 +32,10 @@ internal sealed class SyncApplyLoop(
             IsBusy = false;
             onProgress();
         }
+        else
+        {
+            CheckLoadedAsync(index: 0, cancellationToken).GetAwaiter().GetResult();
+        }
 
         return Batches.RunAsync(batch => Process(batch, cancellationToken), cancellationToken);
     }
@@ -80,9 +84,22 @@ internal sealed class SyncApplyLoop(
         {
             cancellationToken.ThrowIfCancellationRequested();
             RaftInvariantException.Require(entry.Index == Applied + 1, "entries are applied one after the other");
-            OnApplied(entry, entry.Type == EntryType.Command ? stateMachine.Apply(entry) : default);
+            OnApplied(entry, entry.Type == EntryType.Command ? ApplyCommand(entry, cancellationToken) : default);
             CompareReplayAsync(cancellationToken).GetAwaiter().GetResult();
         }
+    }
+
+    private ReadOnlyMemory<byte> ApplyCommand(in Entry entry, CancellationToken cancellationToken)
+    {
+        ReadOnlyMemory<byte> reply = stateMachine.Apply(entry);
+        if (Rules is { } rules)
+        {
+            // The reply is valid only until the next call of the state machine.
+            reply = reply.ToArray();
+            rules.CheckAsync([entry], cancellationToken).GetAwaiter().GetResult();
+        }
+
+        return reply;
     }
 
     private void Restore(SnapshotMetadata snapshot, CancellationToken cancellationToken)
@@ -98,6 +115,7 @@ internal sealed class SyncApplyLoop(
             {
                 UseVersionOf(snapshot.Configuration);
                 stateMachine.Restore(snapshot);
+                CheckLoadedAsync(snapshot.Id.Index, cancellationToken).GetAwaiter().GetResult();
                 Guard?.OnRestored(snapshot);
             }
         }

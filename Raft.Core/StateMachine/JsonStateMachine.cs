@@ -20,6 +20,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     : ISnapshotStateMachine,
         IVersionedStateMachine,
         IImmutableState,
+        IStateRules,
         IObservedStateMachine,
         ILenientVersions
     where TState : class
@@ -77,6 +78,10 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
                     + "which is 1 for the old ones."
             )
             : Version;
+
+    /// <inheritdoc/>
+    bool IObservedStateMachine.HasRules =>
+        new Func<TState, string?>(FindBrokenRule).Method.DeclaringType != typeof(JsonStateMachine<TState, TCommand, TReply>);
 
     /// <summary>The version that is active for the command being applied.</summary>
     protected int ActiveVersion { get; private set; } = 1;
@@ -179,6 +184,12 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     /// <inheritdoc/>
     void IObservedStateMachine.WakeReaders() => WakeReaders();
 
+    /// <inheritdoc/>
+    bool IObservedStateMachine.Allows(Exception error) => AllowsException(error);
+
+    /// <inheritdoc/>
+    ValueTask<string?> IStateRules.FindBrokenRuleAsync(CancellationToken cancellationToken) => new(FindBrokenRule(_state));
+
     /// <summary>
     /// Returns the next state and the reply, deterministically. If it throws, an immutable state stays unchanged and the proposer gets
     /// <see cref="CommandFailedException"/>. Only errors of this process, such as a lack of memory or a missing assembly, stop the node.
@@ -190,6 +201,18 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     /// <see cref="Version"/> is above 1 and this method is not overridden.
     /// </summary>
     protected virtual int VersionOf(TCommand command) => 1;
+
+    /// <summary>
+    /// Describes a rule that a state breaks, or returns <c>null</c>. The simulation and <c>raft-jepsen run</c> call it for the initial
+    /// state, and after every command and restore. A node in production never does. An exception counts as a broken rule.
+    /// </summary>
+    protected virtual string? FindBrokenRule(TState state) => null;
+
+    /// <summary>
+    /// Whether <see cref="Apply(TState, TCommand)"/> is meant to throw this exception. Any other fails the simulation and
+    /// <c>raft-jepsen run</c>. It has no effect in production.
+    /// </summary>
+    protected virtual bool AllowsException(Exception error) => false;
 
     private (int Version, string? Error) ReadVersion(ReadOnlySpan<byte> command, JsonTypeInfo<TCommand> type)
     {

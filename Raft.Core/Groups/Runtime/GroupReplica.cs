@@ -157,7 +157,12 @@ internal sealed class GroupReplica(GroupEnvironment shared, GroupSupervisor supe
                 : ClusterConfiguration.Empty;
         var context = new GroupContext(name, id, Setup.Storage.StateDirectoryOf(id));
         object machine = Own(Setup.CreateStateMachine(context));
-        RaftNodeOptions options = shared.NodeOptions with { Configuration = founders, MaxFirstVersion = () => VersionOfOthers(machine) };
+        RaftNodeOptions options = shared.NodeOptions with
+        {
+            Configuration = founders,
+            MaxFirstVersion = () => VersionOfOthers(machine),
+            GroupName = name,
+        };
         IRaftTransport transport = Own(Setup.Transport.CreateTransport(id));
         RaftNode node = Own(CreateNode(options, storage, transport, machine, context.Clock));
         node.Start();
