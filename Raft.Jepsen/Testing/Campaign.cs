@@ -84,7 +84,8 @@ internal sealed class Campaign(SimulationPlan plan)
     /// <summary>A coarse clock that ticks between two instances fails an arbitrary check. A child process controls the clock.</summary>
     private Defect? FindClockRead(SeedLog log, Defect defect) =>
         plan.UseChildProcesses
-        && defect.Kind is not (SimulationFailureKind.UnhandledException or SimulationFailureKind.ModifiedCommand)
+        && defect.Kind
+            is not (SimulationFailureKind.UnhandledException or SimulationFailureKind.ModifiedCommand or SimulationFailureKind.BrokenRule)
         && log.Commands.Count > 0
             ? new ProcessCheck(plan.Machine, [log], Warn).FindClockRead()
             : null;

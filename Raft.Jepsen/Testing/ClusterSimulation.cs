@@ -6,8 +6,8 @@ namespace Raft.Testing;
 
 /// <summary>
 /// Runs a state machine on a cluster of real nodes in virtual time, with partitions, crashes and snapshots. It checks that the replicas
-/// agree, that commands are applied deterministically, and that snapshots are complete. The same seed gives the same run. Simulations may
-/// run in parallel if their delegates allow it.
+/// agree, that commands are applied deterministically, that snapshots are complete, and that the <see cref="IStateRules"/> hold. The same
+/// seed gives the same run. Simulations may run in parallel if their delegates allow it.
 /// </summary>
 /// <typeparam name="TMachine">An <see cref="IStateMachine"/> or an <see cref="IAsyncStateMachine"/>.</typeparam>
 public sealed class ClusterSimulation<TMachine>

@@ -26,4 +26,7 @@ public enum SimulationFailureKind
 
     /// <summary>A node stopped, or the cluster did not apply commands after the faults ended.</summary>
     NoProgress,
+
+    /// <summary>A state breaks a rule of the state machine. See <see cref="Raft.Core.StateMachine.IStateRules"/>.</summary>
+    BrokenRule,
 }

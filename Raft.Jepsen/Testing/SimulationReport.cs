@@ -9,7 +9,7 @@ public sealed record SimulationReport
     /// <summary>Commands that were committed, including repeated ones and the openings of sessions.</summary>
     public long Commands { get; init; }
 
-    /// <summary>Commands on which the <c>Apply</c> of a typed state machine threw.</summary>
+    /// <summary>Commands on which the <c>Apply</c> of a typed state machine threw an exception that it allows.</summary>
     public long FailedCommands { get; init; }
 
     /// <summary>What those commands threw: the first exception of each type from each place in the code.</summary>

@@ -174,6 +174,8 @@ internal sealed partial class JsonStateMachineTests
 
         protected override int VersionOf(Change command) => command is Clear ? 2 : 1;
 
+        protected override bool AllowsException(Exception error) => error is FormatException;
+
         protected override (ImmutableHashSet<string>, int) Apply(ImmutableHashSet<string> state, Change command) =>
             command switch
             {

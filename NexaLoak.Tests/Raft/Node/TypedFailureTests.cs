@@ -178,6 +178,8 @@ internal sealed class TypedFailureTests
     private sealed class Divisors() : JsonStateMachine<ImmutableList<int>, int, int>([])
     {
         protected override (ImmutableList<int>, int) Apply(ImmutableList<int> state, int command) => (state.Add(command), 60 / command);
+
+        protected override bool AllowsException(Exception error) => error is DivideByZeroException;
     }
 
     private sealed class InPlace() : JsonStateMachine<List<int>, int, int>([])
@@ -187,6 +189,8 @@ internal sealed class TypedFailureTests
             state.Add(command);
             return (state, 60 / command);
         }
+
+        protected override bool AllowsException(Exception error) => error is DivideByZeroException;
     }
 
     private sealed record Sparse([property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)] JsonElement Value = default);

@@ -26,11 +26,12 @@ internal sealed class ClusterRun
     public ClusterRun(SimulationPlan plan, int seed, Workspace workspace)
     {
         _plan = plan;
-        _world = new NodeWorld(unchecked((ulong)seed), plan.Log);
+        var timeline = new Timeline(plan.Log);
+        _world = new NodeWorld(unchecked((ulong)seed), timeline.Add);
 
         // The size of the user's snapshots decides how many messages a link carries.
         _network = new NodeNetwork(_world) { IsBurstExpected = true, IsNoisy = _world.OneIn(2) };
-        Ledger = new ReplicaLedger(_world, plan.Machine, workspace);
+        Ledger = new ReplicaLedger(_world, plan, timeline, workspace);
         var members = new ClusterConfiguration(Enumerable.Range(1, plan.Nodes).Select(static id => new NodeId((ulong)id)));
         MachineDefinition first = plan.Previous?.Machine ?? plan.Machine;
         _hosts = [.. members.Members.Select(id => new ReplicaHost(_world, _network, DrawOptions(id, members), first, Ledger, workspace))];
@@ -45,7 +46,6 @@ internal sealed class ClusterRun
         Catch(() =>
         {
             Ledger.Start();
-            _plan.Outcomes.Observe(Ledger.Instance!);
             Array.ForEach(_hosts, static host => host.Start());
             Call();
             if (_plan.Previous is { } previous)

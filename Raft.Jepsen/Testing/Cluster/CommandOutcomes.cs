@@ -10,6 +10,7 @@ internal sealed class CommandOutcomes : IStateMachineObserver
     private readonly OrderedDictionary<(Type, string?), Exception> _exceptions = [];
     private long _failed;
     private bool _hasSucceeded;
+    private Exception? _latest;
 
     public void Observe(object machine) => IStateMachineWrapper.Find<IObservedStateMachine>(machine)?.Attach(this);
 
@@ -24,12 +25,16 @@ internal sealed class CommandOutcomes : IStateMachineObserver
     public void OnApplied(ulong index, Exception? failure)
     {
         _hasSucceeded |= failure is null;
+        _latest = failure;
         if (failure is not null)
         {
             _failed++;
             _exceptions.TryAdd((failure.GetType(), failure.StackTrace), failure);
         }
     }
+
+    /// <summary>What the last command threw. A further call returns <c>null</c>, because sessions answer some entries themselves.</summary>
+    public Exception? TakeFailure() => Interlocked.Exchange(ref _latest, null);
 
     public Exception? FindWaitError() => null;
 

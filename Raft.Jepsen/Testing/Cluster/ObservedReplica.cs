@@ -77,8 +77,12 @@ internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger 
             return Compare(replies);
         });
 
-    /// <summary>Runs the query, which must show the state at <see cref="Position"/>.</summary>
-    public void Verify() => Require(Difference(null));
+    /// <summary>Runs the query, which must show the state at <see cref="Position"/>, and the rules, which may see more of it.</summary>
+    public void Verify()
+    {
+        Require(Difference(null));
+        ledger.RequireRules(replica, Position, $"\n  on node {id}{_origin}");
+    }
 
     /// <summary>The content begins with the position.</summary>
     public IStateMachineSnapshot Capture()

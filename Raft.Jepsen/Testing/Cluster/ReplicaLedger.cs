@@ -1,4 +1,5 @@
 using Raft.Core.Log;
+using Raft.Core.Node.Rules;
 using Raft.Jepsen.Simulation.Nodes;
 using Raft.Testing.Checks;
 using Raft.Testing.Replicas;
@@ -13,14 +14,16 @@ internal sealed class ReplicaLedger : IDisposable
 {
     private readonly NodeWorld _world;
     private readonly Subject _subject;
+    private readonly CommandOutcomes _outcomes;
+    private readonly Timeline _timeline;
     private readonly List<LoggedCommand> _commands = [];
     private readonly List<ulong> _indexes = [];
     private readonly List<Observation> _expected = [];
     private readonly List<int> _restores = [];
     private Rerun? _reference;
 
-    public ReplicaLedger(NodeWorld world, MachineDefinition machine, Workspace workspace) =>
-        (_world, _subject) = (world, new Subject(machine, _commands, workspace));
+    public ReplicaLedger(NodeWorld world, SimulationPlan plan, Timeline timeline, Workspace workspace) =>
+        (_world, _outcomes, _timeline, _subject) = (world, plan.Outcomes, timeline, new Subject(plan.Machine, _commands, workspace));
 
     public MachineDefinition Machine => _subject.Machine;
 
@@ -42,6 +45,8 @@ internal sealed class ReplicaLedger : IDisposable
     public void Start()
     {
         _reference = new Rerun(_subject);
+        _outcomes.Observe(_reference.Replica.Machine);
+        RequireRules(_reference.Replica, position: 0);
         _expected.Add(_reference.Replica.Observe());
     }
 
@@ -61,7 +66,9 @@ internal sealed class ReplicaLedger : IDisposable
             _indexes.Add(entry.Index);
             _world.Log($"{_commands[^1]} is committed");
             _reference!.Replica.UseVersion(activeVersion);
-            Observation seen = _reference.ObserveNext();
+            byte[] reply = _reference.ApplyBatch(1)[0];
+            RequireRules(_reference.Replica, _commands.Count, failure: _outcomes.TakeFailure());
+            Observation seen = _reference.Replica.Observe(reply);
 
             // A newer version may add fields to its replies.
             _expected.Add(_reference.Replica.IsUpdate ? seen with { Reply = null } : seen);
@@ -73,6 +80,25 @@ internal sealed class ReplicaLedger : IDisposable
             : throw new DefectException(
                 new Defect(SimulationFailureKind.DivergedReplicas, $"A node applied log index {entry.Index} in place of {command}.")
             );
+    }
+
+    /// <summary>Fails if an instance breaks a rule after this many commands, or does not allow what the last one threw.</summary>
+    /// <param name="replica">The instance.</param>
+    /// <param name="position">The number of commands that its state includes.</param>
+    /// <param name="origin">Indented lines that name the instance, unless it is the reference.</param>
+    /// <param name="failure">What a typed <c>Apply</c> threw.</param>
+    public void RequireRules(Replica replica, int position, string origin = "", Exception? failure = null)
+    {
+        if (replica.FindViolation(failure) is not { } violation)
+        {
+            return;
+        }
+
+        string place =
+            position == 0 ? "before the first command" : $"after {CommandText.Of(_commands[position - 1].ToEntry(), Machine.UseSessions)}";
+        string remedy = violation.Remedy is null ? "" : $"\n  {violation.Remedy}";
+        SimulationFailureKind kind = violation.Remedy is null ? SimulationFailureKind.BrokenRule : SimulationFailureKind.UnhandledException;
+        throw new DefectException(new Defect(kind, $"{violation.Message}\n  {place}{origin}{remedy}{_timeline}", violation.Cause));
     }
 
     public void OnRestored(int position) => _restores.Add(position);

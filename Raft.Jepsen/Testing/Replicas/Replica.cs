@@ -1,4 +1,5 @@
 using Raft.Core.Log;
+using Raft.Core.Node.Rules;
 using Raft.Core.Node.Snapshots;
 using Raft.Core.Sessions;
 using Raft.Core.StateMachine;
@@ -144,6 +145,10 @@ internal sealed class Replica : IDisposable
         {
             Versions = $"{Version}/{ActiveVersion}/{Machine is IImmutableState}",
         };
+
+    /// <param name="failure">What a typed <c>Apply</c> threw on the last command.</param>
+    public Violation? FindViolation(Exception? failure) =>
+        Guard("The check of the rules", () => Wait(Violation.FindAsync(Machine, failure, default)));
 
     public IStateMachineSnapshot Capture()
     {

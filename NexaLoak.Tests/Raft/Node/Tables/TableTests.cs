@@ -166,6 +166,8 @@ internal sealed partial class TableTests
         public static byte[] NextCommand(Random random, int keys) =>
             JsonSerializer.SerializeToUtf8Bytes(new Sale($"shelf{random.Next(2)}", random.Next(keys), random.Next(-1, 5)));
 
+        protected override bool AllowsException(Exception error) => error is KeyNotFoundException;
+
         protected override (Stock, int) Apply(Stock state, Sale command)
         {
             Table<int, int> items = state.Shelves.GetValueOrDefault(command.Shelf, Table<int, int>.Empty);
