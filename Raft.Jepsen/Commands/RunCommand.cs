@@ -4,6 +4,7 @@ using System.Globalization;
 using Raft.Jepsen.Running;
 using Raft.Jepsen.Running.Nemeses;
 using Raft.Jepsen.Running.Network;
+using Raft.Jepsen.Running.Requests;
 using Raft.Jepsen.Serving;
 using Raft.Jepsen.Workloads;
 
@@ -21,7 +22,7 @@ internal static class RunCommand
     private static readonly Argument<string[]> Program = new("PROGRAM")
     {
         Description = "After --: your service and its arguments, to test in place of the built-in store. It must read the Raft settings "
-            + "and the Data directory from its configuration, call MapRaftAdmin, and serve POST /v1/operations.",
+            + "and the Data directory from its configuration, call MapRaftAdmin, and serve each --request or POST /v1/operations.",
     };
     private static readonly Option<TimeSpan?> StartTimeout = new("--start-timeout")
     {
@@ -36,6 +37,14 @@ internal static class RunCommand
     {
         Description = "What clients ask for. A PROGRAM gets append unless you name register or bank.",
         HelpName = string.Join('|', CommonOptions.Workloads), DefaultValueFactory = _ => CommonOptions.Workloads[^1],
+    };
+    private static readonly Option<RequestTemplate[]> Requests = new("--request")
+    {
+        Description = "In place of --workload: a request to one of the PROGRAM's own endpoints, with an optional JSON body. Repeat it for "
+            + "each endpoint. {1..9} is a random number, {new} an unused one, and {recent} a recent {new}. "
+            + "The program's rules judge the run.",
+        HelpName = "'METHOD /PATH [BODY]'",
+        CustomParser = ParseRequests,
     };
     private static readonly Option<long> Concurrency = Bounded("--concurrency", "Clients at a time.", 10, 1, MostClients);
     private static readonly Option<long> Rate = Bounded("--rate", "Requests a second that all clients together try for.", 200, 1, MostRate);
@@ -97,7 +106,7 @@ internal static class RunCommand
                 + "with 1 when it is not, with 2 when it could not tell.")
         {
             Nodes, Time, Work, Concurrency, Rate, Network, Nemeses, Storm, Rounds, Target, CutPower, LeaderWithin, Out, Seed, Json, KeepData, Tick, SnapshotEntries,
-            MaxStaleness, Leases, Planted, StartTimeout, Program,
+            MaxStaleness, Leases, Planted, StartTimeout, Requests, Program,
         };
         command.Validators.Add(Validate);
         command.SetAction(RunAsync);
@@ -113,6 +122,10 @@ internal static class RunCommand
         else if (result.GetResult(Program) is { Tokens: [var unknown, ..] })
         {
             result.AddError($"There is no option '{unknown.Value}'.");
+        }
+        else if (result.GetResult(Requests) is not null)
+        {
+            result.AddError("--request needs a program. Name it after --.");
         }
 
         if (result.GetResult(Rounds) is { } rounds)
@@ -138,6 +151,11 @@ internal static class RunCommand
         if (result.GetResult(Planted) is { Implicit: false })
         {
             result.AddError("--plant puts a bug into the built-in store, so it cannot be used with a program.");
+        }
+
+        if (result.GetResult(Requests) is not null && result.GetResult(Work) is { Implicit: false })
+        {
+            result.AddError("--request takes the place of --workload. Use a separate run for each.");
         }
 
         if (result.GetResult(Work) is { Tokens: [{ Value: "session" or "mixed" } workload] })
@@ -179,6 +197,7 @@ internal static class RunCommand
             Workload = isUserProgram && parsed.GetResult(Work) is { Implicit: true }
                 ? Workload.Append
                 : Enum.Parse<Workload>(parsed.GetValue(Work)!, ignoreCase: true),
+            Requests = parsed.GetValue(Requests) ?? [],
             Concurrency = (int)parsed.GetValue(Concurrency),
             Rate = (int)parsed.GetValue(Rate),
             Network = Enum.Parse<NetworkKind>(parsed.GetValue(Network)!, ignoreCase: true),
@@ -238,7 +257,8 @@ internal static class RunCommand
 
         if (result.Coverage is { Reads: var reads, Writes: var writes })
         {
-            output.WriteLine($"Succeeded before the faults ended: {reads.Ok} of {reads.Sent} reads, {writes.Ok} of {writes.Sent} writes.");
+            string ofReads = reads is { Sent: 0, Required: 0 } ? "" : $"{reads.Ok} of {reads.Sent} reads, ";
+            output.WriteLine($"Succeeded before the faults ended: {ofReads}{writes.Ok} of {writes.Sent} writes.");
         }
 
         if (result.Appends is { } appends)
@@ -246,7 +266,7 @@ internal static class RunCommand
             output.WriteLine($"Acknowledged appends: {appends.Acknowledged}, of which {appends.Found} were there in the end.");
         }
 
-        output.WriteLine($"Requests: {Join(result.Operations)}; {result.AcknowledgedWrites} changes acknowledged, on {result.Keys} keys.");
+        ReportRequests(result, output);
         output.WriteLine(result.Rounds is { } rounds
             ? $"Rounds: {rounds.Completed} ({Join(rounds.ByTarget)}), {rounds.Processes} processes killed; first change acknowledged after a restart: "
                 + $"median {rounds.RecoveryMsMedian:0} ms, at most {rounds.RecoveryMsMax:0} ms."
@@ -258,6 +278,25 @@ internal static class RunCommand
             RunVerdict.Invalid => "INVALID",
             _ => "could not tell",
         });
+    }
+
+    private static void ReportRequests(RunResult result, TextWriter output)
+    {
+        string keys = result.Requests is null ? $", on {result.Keys} keys" : "";
+        output.WriteLine($"Requests: {Join(result.Operations)}; {result.AcknowledgedWrites} changes acknowledged{keys}.");
+        foreach ((string request, Dictionary<string, int> statuses) in result.Requests ?? new Dictionary<string, Dictionary<string, int>>())
+        {
+            output.WriteLine($"    {request}: {string.Join(", ", statuses.Select(status => $"{status.Value} × {status.Key}"))}");
+        }
+
+        string first = result.FirstServerError is { } error ? $" The first: {error}" : "";
+        output.WriteLine($"Server errors (5xx except 503 and 504): {result.ServerErrors}.{first}");
+        if (result is { HasRules: { } hasRules, Coverage: not null })
+        {
+            output.WriteLine(hasRules
+                ? "Rules: checked after every command."
+                : "Rules: none. To state some, override FindBrokenRule or implement IStateRules.");
+        }
     }
 
     private static string Describe(RunResult result)
@@ -273,7 +312,9 @@ internal static class RunCommand
             "raft-jepsen run",
             $"{Nodes.Name} {options.Nodes}",
             options.Rounds is { } rounds ? $"{Rounds.Name} {rounds}" : $"{Time.Name} {Milliseconds(options.Time)}",
-            $"{Work.Name} {options.Workload.ToString().ToLowerInvariant()}",
+            options.Requests.Count > 0
+                ? string.Join(' ', options.Requests.Select(request => $"{Requests.Name} {Quote($"{request}")}"))
+                : $"{Work.Name} {options.Workload.ToString().ToLowerInvariant()}",
             $"{Concurrency.Name} {options.Concurrency}",
             $"{Rate.Name} {options.Rate}",
             $"{Seed.Name} {options.Seed}",
@@ -311,6 +352,29 @@ internal static class RunCommand
         }
 
         return [.. names.Distinct()];
+    }
+
+    private static RequestTemplate[] ParseRequests(ArgumentResult result)
+    {
+        List<RequestTemplate> requests = [];
+        foreach (Token token in result.Tokens)
+        {
+            try
+            {
+                requests.Add(RequestTemplate.Parse(token.Value));
+            }
+            catch (FormatException error)
+            {
+                result.AddError($"'{token.Value}' for --request is invalid. {error.Message}");
+            }
+        }
+
+        if (requests.Count == result.Tokens.Count && RequestTemplate.FindProblem(requests) is { } problem)
+        {
+            result.AddError(problem);
+        }
+
+        return [.. requests];
     }
 
     private static Option<long> Bounded(string name, string description, long otherwise, long low, long high)

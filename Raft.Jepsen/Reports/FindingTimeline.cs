@@ -10,9 +10,21 @@ internal static class FindingTimeline
     /// <summary>Faults and leaders are shown from this long before an operation until this long after it.</summary>
     private const long MarginNs = 3_000_000_000;
 
-    public static string Write(Finding finding, History history, IReadOnlyList<LeaderSighting> sightings)
+    public static string Write(Finding finding, History history, IReadOnlyList<LeaderSighting> sightings) =>
+        Write(
+            $"Timeline of {finding.Anomaly} on {finding.Key}: {finding.Message}",
+            [.. finding.Operations.SelectMany(EventsOf)],
+            history,
+            sightings
+        );
+
+    public static string Write(
+        string title,
+        (long TimeNs, string Text)[] operations,
+        History history,
+        IReadOnlyList<LeaderSighting> sightings
+    )
     {
-        (long TimeNs, string Text)[] operations = [.. finding.Operations.SelectMany(EventsOf)];
         long end = operations.Select(static line => line.TimeNs).DefaultIfEmpty().Max();
         IEnumerable<string> lines = operations
             .SelectMany(line => Surroundings(line.TimeNs))
@@ -21,13 +33,13 @@ internal static class FindingTimeline
             .Concat(operations)
             .OrderBy(static line => line.TimeNs)
             .Select(static line => string.Create(CultureInfo.InvariantCulture, $"{line.TimeNs / 1e9, 10:0.000} s  {line.Text}"));
-        return string.Join('\n', lines.Prepend($"Timeline of {finding.Anomaly} on {finding.Key}: {finding.Message}"));
+        return string.Join('\n', lines.Prepend(title));
 
         IEnumerable<(long TimeNs, string Text)> Surroundings(long time) =>
             LeadersBetween(sightings, time, time + MarginNs).Concat(FaultsBetween(history, time - MarginNs, time + MarginNs));
     }
 
-    private static IEnumerable<(long TimeNs, string Text)> EventsOf(HistoryOperation operation)
+    public static IEnumerable<(long TimeNs, string Text)> EventsOf(HistoryOperation operation)
     {
         string client = $"process {operation.Process}";
         string request = OperationText.Request(operation.Request);

@@ -153,7 +153,7 @@ internal sealed class Cluster : IStoreNodes, IAsyncDisposable
                 AdminToken = _adminToken,
             };
             NodeLaunch launch = RunsUserProgram
-                ? ProgramSettings.Launch(_options.Program, options, Network)
+                ? ProgramSettings.Launch(_options.Program, options, Network, _folder.Violations)
                 : new NodeLaunch(id, data, [.. NodeProgram.Command, .. ServeCommand.Arguments(options)]);
             var launcher = new ChildLauncher(() =>
             {

@@ -3,11 +3,13 @@ using System.Globalization;
 using Raft.Jepsen.Checking;
 using Raft.Jepsen.Histories;
 using Raft.Jepsen.Reports;
+using Raft.Jepsen.Running.Clients;
 using Raft.Jepsen.Running.Disks;
 using Raft.Jepsen.Running.Faults;
 using Raft.Jepsen.Running.Nemeses;
 using Raft.Jepsen.Running.Network;
 using Raft.Jepsen.Running.Programs;
+using Raft.Jepsen.Running.Requests;
 using Raft.Jepsen.Simulation;
 using Raft.Jepsen.Workloads;
 
@@ -34,6 +36,8 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
     private readonly Dictionary<string, string> _tools = [];
     private Nemesis[] _nemeses = [];
     private FaultShim? _shim;
+    private RequestClients? _requests;
+    private ViolationInbox _violations = null!;
     private KillRoundsResult? _rounds;
     private IReadOnlyList<LeaderSighting> _sightings = [];
     private ConvergedState? _converged;
@@ -56,8 +60,10 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         }
 
         PrepareTools(folder);
+        _violations = new ViolationInbox(folder.Violations);
         RunResult result;
         Load load;
+        ServerErrors errors;
         using (var file = new FileStream(folder.History, FileMode.CreateNew, FileAccess.Write, FileShare.Read))
         {
             using var recorder = new HistoryRecorder(file, TimeProvider.System);
@@ -65,11 +71,13 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
             await using (cluster.ConfigureAwait(false))
             {
                 load = new Load(options.Load, cluster, recorder, _streams, TimeProvider.System);
+                _requests = options.Requests.Count > 0 ? new RequestClients(options.Requests, cluster, load, _streams) : null;
+                errors = cluster.Api.ServerErrors;
                 await ActWatchedAsync(cluster, load, stop).ConfigureAwait(false);
             }
         }
 
-        result = Judge(folder, load, RunNetwork.Of(choice), began);
+        result = Judge(folder, load, errors, RunNetwork.Of(choice), began);
         File.WriteAllText(folder.Results, result.ToJson() + "\n");
         if (result.Verdict == RunVerdict.Valid && !options.KeepData)
         {
@@ -139,7 +147,7 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
             _convergedAfter = Stopwatch.GetElapsedTime(healed).TotalSeconds;
             string state = _converged.Hash is { } hash ? $", state {hash}" : "";
             tell($"All nodes agree after {_convergedAfter:0.0} s: leader {_converged.Leader}, applied {_converged.Applied}{state}.");
-            await FinalReader.RunAsync(load, stop).ConfigureAwait(false);
+            await (_requests is null ? FinalReader.RunAsync(load, stop) : Task.CompletedTask).ConfigureAwait(false);
         }
         catch (Exception error) when (error is DivergenceException or MisbehaviourException)
         {
@@ -178,7 +186,7 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         using var endOfLoad = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task lasting = LastAndExtendAsync(context, load, endOfFaults.Token);
         Task noting = service.RunAsync(endOfFaults.Token);
-        Task working = load.RunAsync(endOfLoad.Token);
+        Task working = _requests?.RunAsync(endOfLoad.Token) ?? load.RunAsync(endOfLoad.Token);
         Task watching = WatchAsync(cluster, watch, endOfLoad.Token);
         Task[] harming = [.. _nemeses.Select((nemesis, number) => Task.Run(
             () => nemesis.RunAsync(context, _streams.Open(RandomPurpose.Nemesis, number + 1), endOfFaults.Token), CancellationToken.None))];
@@ -221,7 +229,9 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
             await Task.Delay(PollMs, stop).ConfigureAwait(false);
         }
 
-        bool IsIncomplete() => Math.Min(load.Reads, load.Acknowledged) < RunCoverage.MinOk || _nemeses.Any(each => each.IsDue);
+        bool IsIncomplete() => _nemeses.Any(each => each.IsDue)
+            || (_requests?.CoverageUntil(long.MaxValue, new Dictionary<string, int>()).FindGaps().Any()
+                ?? Math.Min(load.Reads, load.Acknowledged) < RunCoverage.MinOk);
     }
 
     /// <summary>For the time of the run, or for all rounds of kills.</summary>
@@ -253,10 +263,13 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         await cluster.StartAllAsync().ConfigureAwait(false);
     }
 
-    /// <summary>A node that ends by itself has met something that it can't go on with.</summary>
-    private static async Task WatchAsync(Cluster cluster, LeaderWatch watch, CancellationToken end)
+    /// <summary>
+    /// A node that ends by itself has met something that it can't go on with. A broken rule only ends the faults and the load: the other
+    /// nodes still catch up, and may name its command more exactly.
+    /// </summary>
+    private async Task WatchAsync(Cluster cluster, LeaderWatch watch, CancellationToken end)
     {
-        while (!end.IsCancellationRequested)
+        while (!end.IsCancellationRequested && _violations.IsEmpty)
         {
             if (watch.Divergence is { } divergence)
             {
@@ -311,10 +324,13 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
     }
 
     /// <returns>The first timeline; <c>null</c> if there is no finding.</returns>
-    private string? WriteTimelines(RunFolder folder, History history, HistoryVerdict verdict)
+    private string? WriteTimelines(RunFolder folder, History history, HistoryVerdict verdict, string? ofViolation)
     {
         string[] timelines =
-            [.. verdict.Findings.Take(MaxTimelines).Select(finding => FindingTimeline.Write(finding, history, _sightings))];
+        [
+            .. verdict.Findings.Select(finding => FindingTimeline.Write(finding, history, _sightings))
+                .Prepend(ofViolation).OfType<string>().Take(MaxTimelines),
+        ];
         if (timelines.Length > 0)
         {
             File.WriteAllText(folder.Timeline, string.Join("\n\n", timelines) + "\n");
@@ -323,18 +339,43 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
         return timelines.FirstOrDefault();
     }
 
-    private RunResult Judge(RunFolder folder, Load load, RunNetwork network, long began)
+    /// <returns>The timeline of the first broken rule; <c>null</c> if no node has reported one.</returns>
+    private string? JudgeRules(History history, HistoryRecorder clock, IReadOnlyList<SentRequest> sent)
+    {
+        if (_violations.FindFirst() is not var (violation, foundAt))
+        {
+            return null;
+        }
+
+        _broken.Insert(0, violation.Text);
+        long foundNs = clock.ElapsedNs - (long)(DateTime.UtcNow - foundAt).TotalNanoseconds;
+        return ViolationTimeline.Write(violation, foundNs, history, sent, _sightings);
+    }
+
+    private RunResult Judge(RunFolder folder, Load load, ServerErrors errors, RunNetwork network, long began)
     {
         History history = ReadHistory(folder);
+        IReadOnlyList<SentRequest> sent = _requests?.Sent ?? [];
+        if (_requests is not null)
+        {
+            File.WriteAllLines(folder.Requests, sent.Select(request => $"{request}"));
+        }
+
+        string? violationTimeline = JudgeRules(history, load.Recorder, sent);
         RunPictures.Write(folder, history, _sightings);
-        HistoryVerdict verdict = new HistoryChecker().Check(history);
+
+        // The history has only the faults if the clients sent the program's own requests.
+        HistoryVerdict verdict = _requests is null ? new HistoryChecker().Check(history) : new([]);
         _broken.AddRange(verdict.Findings.Select(finding => finding.ToString()));
         _undecided.AddRange(_healedNs is null ? [] : verdict.Undecided);
         RequireLeaderInTime();
         Dictionary<string, int> strikes = _nemeses.ToDictionary(nemesis => nemesis.Name, nemesis => nemesis.Strikes);
-        RunCoverage? coverage = _healedNs is { } healed ? RunCoverage.Of(history, healed, strikes) : null;
+        RunCoverage? coverage = _healedNs is { } healed
+            ? _requests?.CoverageUntil(healed, strikes) ?? RunCoverage.Of(history, healed, strikes)
+            : null;
         _undecided.AddRange(_broken.Count + _undecided.Count == 0 ? coverage!.FindGaps() : []);
-        var outcomes = history.Operations.GroupBy(operation => operation.Outcome).ToDictionary(group => group.Key, group => group.LongCount());
+        var outcomes = history.Operations.Select(operation => operation.Outcome).Concat(sent.Select(request => request.Answer.Outcome))
+            .GroupBy(outcome => outcome).ToDictionary(group => group.Key, group => group.LongCount());
         return new RunResult
         {
             Verdict = _broken.Count > 0 ? RunVerdict.Invalid : _undecided.Count > 0 ? RunVerdict.CouldNotTell : RunVerdict.Valid,
@@ -343,11 +384,15 @@ internal sealed class ClusterRun(RunOptions options, string command, Action<stri
             Command = command,
             Operations = Enum.GetValues<Outcome>().ToDictionary(
                 outcome => outcome.ToString().ToLowerInvariant(), outcome => outcomes.GetValueOrDefault(outcome)),
-            AcknowledgedWrites = load.Acknowledged,
+            Requests = _requests?.CountStatuses(),
+            ServerErrors = errors.Count,
+            FirstServerError = errors.First,
+            HasRules = options.Program.Count > 0 ? _violations.HasRules : null,
+            AcknowledgedWrites = _requests is null ? load.Acknowledged : sent.Count(request => request.IsOk && !request.Template.IsRead),
             Appends = AppendTally.Of(history),
             Strikes = strikes,
             Coverage = coverage,
-            Timeline = WriteTimelines(folder, history, verdict),
+            Timeline = WriteTimelines(folder, history, verdict, violationTimeline),
             StrikesAtWork = _nemeses.Sum(nemesis => nemesis.StrikesAtWork),
             Storm = options.IsStorm,
             Tools = _tools.Count == 0 ? null : _tools,

@@ -11,6 +11,12 @@ internal sealed record RunCoverage(RunCoverage.Count Reads, RunCoverage.Count Wr
     /// <summary>The fewest reads, and the fewest writes, that must succeed.</summary>
     public const int MinOk = 10;
 
+    /// <summary>The <c>--request</c>s that never succeeded; <c>null</c> for a workload.</summary>
+    public IReadOnlyList<string>? FailedRequests { get; init; }
+
+    public static string[] MissingOf(IReadOnlyDictionary<string, int> strikes) =>
+        [.. strikes.Where(static fault => fault.Value == 0).Select(static fault => fault.Key)];
+
     /// <param name="history">The run's history.</param>
     /// <param name="faultsEndedNs">When the faults ended. Later operations only show that the cluster has recovered.</param>
     /// <param name="strikes">How often each requested fault happened.</param>
@@ -19,17 +25,18 @@ internal sealed record RunCoverage(RunCoverage.Count Reads, RunCoverage.Count Wr
         ILookup<bool, HistoryOperation> byKind = history
             .Operations.Where(operation => operation.Invocation.TimeNs < faultsEndedNs)
             .ToLookup(static operation => operation.Request.Kind == RequestKind.Read);
-        return new RunCoverage(
-            Count.Of([.. byKind[true]]),
-            Count.Of([.. byKind[false]]),
-            [.. strikes.Where(static fault => fault.Value == 0).Select(static fault => fault.Key)]
-        );
+        return new RunCoverage(Count.Of([.. byKind[true]]), Count.Of([.. byKind[false]]), MissingOf(strikes));
     }
 
     /// <summary>Why the run is inconclusive; empty if it has tested enough.</summary>
     public IEnumerable<string> FindGaps() =>
         MissingFaults
             .Select(static fault => $"Inconclusive: the fault '{fault}' never happened. Raise --time or --nodes, or leave the fault out.")
+            .Concat(
+                (FailedRequests ?? []).Select(static request =>
+                    $"Inconclusive: '{request}' never succeeded. Correct that --request: requests.log has its responses."
+                )
+            )
             .Concat(Reads.FindGap("reads"))
             .Concat(Writes.FindGap("writes"));
 

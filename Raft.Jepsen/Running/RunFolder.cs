@@ -11,7 +11,7 @@ internal sealed class RunFolder
     public RunFolder(string path)
     {
         Root = MakeNew(path);
-        Directory.CreateDirectory(Nodes);
+        Directory.CreateDirectory(Violations);
     }
 
     /// <summary>The folder.</summary>
@@ -28,6 +28,12 @@ internal sealed class RunFolder
 
     /// <summary>The findings in the order of time.</summary>
     public string Timeline => Path.Combine(Root, "timeline.txt");
+
+    /// <summary>Each request to the program's own endpoints, with its result.</summary>
+    public string Requests => Path.Combine(Root, "requests.log");
+
+    /// <summary>Where the nodes report broken rules. No disk fault reaches it.</summary>
+    public string Violations => Path.Combine(Nodes, "violations");
 
     private string Nodes => Path.Combine(Root, "nodes");
 

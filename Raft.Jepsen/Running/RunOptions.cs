@@ -1,5 +1,6 @@
 using Raft.Jepsen.Running.Nemeses;
 using Raft.Jepsen.Running.Network;
+using Raft.Jepsen.Running.Requests;
 using Raft.Jepsen.Serving;
 using Raft.Jepsen.Workloads;
 
@@ -37,6 +38,9 @@ internal sealed record RunOptions
 
     /// <summary>What clients ask for.</summary>
     public Workload Workload { get; init; } = Workload.Mixed;
+
+    /// <summary>Requests to the program's own endpoints. If there are any, they take the place of <see cref="Workload"/>.</summary>
+    public IReadOnlyList<RequestTemplate> Requests { get; init; } = [];
 
     /// <summary>Clients at a time.</summary>
     public int Concurrency { get; init; } = 10;
@@ -80,7 +84,8 @@ internal sealed record RunOptions
     /// <summary>What its clients do.</summary>
     public LoadOptions Load => new()
     {
-        Workload = Workload, Concurrency = Concurrency, Rate = Rate, StalenessBound = StalenessBound,
+        Workload = Requests.Count > 0 ? null : Workload,
+        Concurrency = Concurrency, Rate = Rate, StalenessBound = StalenessBound,
         Leases = Leases && Program.Count == 0, OnlyLinearizable = Program.Count > 0,
     };
 

@@ -31,6 +31,18 @@ internal sealed record RunResult
     /// <summary>Requests of clients by how they ended: ok, fail, unknown.</summary>
     public required IReadOnlyDictionary<string, long> Operations { get; init; }
 
+    /// <summary>For each <c>--request</c>, how often each status was the response; <c>null</c> for a workload.</summary>
+    public IReadOnlyDictionary<string, Dictionary<string, int>>? Requests { get; init; }
+
+    /// <summary>Responses to clients with a status of 5xx, except 503 and 504.</summary>
+    public long ServerErrors { get; init; }
+
+    /// <summary>The first of them, with its request.</summary>
+    public string? FirstServerError { get; init; }
+
+    /// <summary>Whether the program has rules, which its nodes have checked; <c>null</c> for the built-in store.</summary>
+    public bool? HasRules { get; init; }
+
     /// <summary>Changes that were acknowledged.</summary>
     public required long AcknowledgedWrites { get; init; }
 
@@ -43,7 +55,7 @@ internal sealed record RunResult
     /// <summary>How much was tested; <c>null</c> when the faults did not begin.</summary>
     public RunCoverage? Coverage { get; init; }
 
-    /// <summary>The timeline of the first finding; <c>null</c> when the history has none.</summary>
+    /// <summary>The timeline of the first finding; <c>null</c> when there is none.</summary>
     [JsonIgnore]
     public string? Timeline { get; init; }
 

@@ -28,6 +28,17 @@ internal sealed record Answer(Outcome Outcome)
     /// <summary>The state machine refused it, so the cluster works.</summary>
     public bool IsRefusal { get; init; }
 
+    /// <summary>The status of a response from one of the program's own endpoints; <c>null</c> for any other answer.</summary>
+    public int? Status { get; init; }
+
+    /// <summary>The response of one of the program's own endpoints, for which every status is legitimate.</summary>
+    public static Answer OfOwnEndpoint(StoreAnswer answer)
+        => new(answer.Status switch { < 300 => Outcome.Ok, < 500 or 503 => Outcome.Fail, _ => Outcome.Unknown })
+        {
+            Status = answer.Status,
+            Error = answer.Status < 300 ? null : Describe(answer),
+        };
+
     public static Answer Failed(string error) => new(Outcome.Fail) { Error = error };
 
     public static Answer Unclear(string error) => new(Outcome.Unknown) { Error = error };

@@ -18,7 +18,7 @@ internal sealed class KeyPool
 
     /// <param name="workload">Decides on the kinds.</param>
     /// <param name="random">Decides on how long keys are used.</param>
-    public KeyPool(Workload workload, RandomStream random)
+    public KeyPool(Workload? workload, RandomStream random)
     {
         _random = random;
         _current = [.. Kinds(workload).Select(NewKey)];
@@ -65,8 +65,9 @@ internal sealed class KeyPool
         }
     }
 
-    private static KeyKind[] Kinds(Workload workload) => workload switch
+    private static KeyKind[] Kinds(Workload? workload) => workload switch
     {
+        null => [],
         Workload.Register => [KeyKind.Register, KeyKind.Register, KeyKind.List, KeyKind.Register, KeyKind.Register, KeyKind.List],
         Workload.Append or Workload.Session => [KeyKind.List, KeyKind.List, KeyKind.List, KeyKind.List, KeyKind.List],
         Workload.Bank => [KeyKind.Bank, KeyKind.Bank, KeyKind.List],

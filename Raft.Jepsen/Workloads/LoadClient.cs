@@ -39,7 +39,7 @@ internal sealed class LoadClient
             while (true)
             {
                 // The rate is that of the questions: the time that the last answer took is no pause on top.
-                TimeSpan left = TimeSpan.FromMicroseconds(Pause()) - _load.Clock.GetElapsedTime(asked);
+                TimeSpan left = _load.Options.DrawPause(_random) - _load.Clock.GetElapsedTime(asked);
                 await _load.PauseAsync(left > TimeSpan.Zero ? left : TimeSpan.Zero, stop).ConfigureAwait(false);
                 asked = _load.Clock.GetTimestamp();
                 WorkKey key = _load.Keys.Take(_random);
@@ -119,12 +119,5 @@ internal sealed class LoadClient
             ulong[] nodes = _nodes.Ids;
             _leader = nodes[_random.Below(nodes.Length)];
         }
-    }
-
-    /// <summary>Microseconds from one request to the next: half to one and a half of what the rate asks for.</summary>
-    private long Pause()
-    {
-        long mean = 1_000_000L * _load.Options.Concurrency / _load.Options.Rate;
-        return _random.Between(mean / 2, mean * 3 / 2);
     }
 }

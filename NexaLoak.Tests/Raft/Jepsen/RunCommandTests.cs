@@ -34,6 +34,17 @@ internal sealed class RunCommandTests
         Assert.That(parsed.Errors.Select(error => error.Message), Has.Some.Contain(explanation));
     }
 
+    [TestCase("needs a program", "--request", "POST /a")]
+    [TestCase("takes the place of --workload", "--request", "POST /a", "--workload", "append", "--", "app")]
+    [TestCase("Write a method, a path", "--request", "/a", "--", "app")]
+    [TestCase("{1-9} is not a placeholder", "--request", "POST /a/{1-9}", "--", "app")]
+    [TestCase("{9..1} is not a placeholder", "--request", "POST /a {\"n\":{9..1}}", "--", "app")]
+    [TestCase("body is not JSON", "--request", "POST /a n=1", "--", "app")]
+    [TestCase("that changes the state", "--request", "GET /a", "--", "app")]
+    [TestCase("so use {new}", "--request", "DELETE /a/{recent}", "--", "app")]
+    public void Bad_requests_are_explained(string explanation, params string[] options)
+        => Assert.That(Root().Parse(["run", .. options]).Errors.Select(error => error.Message), Has.Some.Contain(explanation));
+
     [Test]
     public async Task Nothing_is_overwritten()
     {

@@ -42,6 +42,27 @@ internal sealed class UserProgramTests
 
     [Test]
     [Long]
+    public async Task A_request_that_never_succeeds_makes_the_run_inconclusive()
+    {
+        string[] requests = ["--request", "PUT /kv/{1..3}?value={new}", "--request", "DELETE /typo"];
+        using var run = new JepsenRun([
+            .. requests,
+            "--nodes",
+            "1",
+            "--nemesis",
+            "kill",
+            "--time",
+            "1s",
+            "--",
+            "dotnet",
+            KeyValueSampleTests.Program,
+        ]);
+        Assert.That(await ProblemOfAsync(run), Does.StartWith("Inconclusive: 'DELETE /typo' never succeeded."));
+        Assert.That(await File.ReadAllTextAsync(Path.Combine(run.Folder, "requests.log")), Does.Contain("DELETE /typo -> status 404"));
+    }
+
+    [Test]
+    [Long]
     public async Task A_service_with_closed_admin_routes_is_reported()
     {
         using var run = new JepsenRun("--nodes", "1", "--", "dotnet", KeyValueSampleTests.Program, "--Raft:AdminToken=");

@@ -4,6 +4,7 @@ using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Raft.Jepsen.Running.Network;
+using Raft.Jepsen.Running.Requests;
 using Raft.Jepsen.Serving;
 using Raft.Jepsen.Workloads;
 
@@ -32,6 +33,9 @@ internal sealed class NodeApi(INodeNetwork network, string adminToken) : IDispos
         Timeout = Timeout.InfiniteTimeSpan,
     };
 
+    /// <summary>Those of all clients, including responses that came too late.</summary>
+    public ServerErrors ServerErrors { get; } = new();
+
     /// <summary>Sends something to a node, once.</summary>
     /// <param name="api">Where the node serves clients.</param>
     /// <param name="path">What for; see <see cref="StoreEndpoints"/>.</param>
@@ -44,6 +48,7 @@ internal sealed class NodeApi(INodeNetwork network, string adminToken) : IDispos
         using var request = new HttpRequestMessage(HttpMethod.Post, $"http://{api}{path}") { Content = new ByteArrayContent(body) };
         request.Content.Headers.ContentType = new MediaTypeHeaderValue(path == StoreEndpoints.Commands ? "application/octet-stream" : Json);
         (StoreAnswer? response, Answer? failure) = await SendAsync(request, limit, cancellationToken).ConfigureAwait(false);
+        ServerErrors.Note(response, () => $"POST {path} {Encoding.UTF8.GetString(body)}");
         try
         {
             return failure ?? Answer.Of(response!);
@@ -58,19 +63,12 @@ internal sealed class NodeApi(INodeNetwork network, string adminToken) : IDispos
     /// Like <see cref="PostAsync"/>, but keeps the connection open after the limit. Closing it would cancel the service's own retries, and
     /// hide what they do for a more patient client.
     /// </summary>
-    public async Task<Answer> PostAndLingerAsync(
-        IPEndPoint api, string path, byte[] body, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        Task<Answer> posted = PostAsync(api, path, body, limit + LingerLimit, cancellationToken);
-        try
-        {
-            return await posted.WaitAsync(limit, CancellationToken.None).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            return Answer.Unclear("no answer in time");
-        }
-    }
+    public Task<Answer> PostAndLingerAsync(IPEndPoint api, string path, byte[] body, TimeSpan limit, CancellationToken cancellationToken)
+        => WaitAsync(PostAsync(api, path, body, limit + LingerLimit, cancellationToken), limit);
+
+    /// <summary>Like <see cref="PostAndLingerAsync"/>, for one of the program's own endpoints.</summary>
+    public Task<Answer> RequestAndLingerAsync(IPEndPoint api, RequestTemplate request, TimeSpan limit)
+        => WaitAsync(RequestAsync(api, request, limit + LingerLimit), limit);
 
     /// <summary>Sends a change to an admin route, once.</summary>
     /// <returns>Why it did not succeed; <c>null</c> if it did.</returns>
@@ -113,6 +111,31 @@ internal sealed class NodeApi(INodeNetwork network, string adminToken) : IDispos
             : null;
 
     public void Dispose() => _http.Dispose();
+
+    private static async Task<Answer> WaitAsync(Task<Answer> answer, TimeSpan limit)
+    {
+        try
+        {
+            return await answer.WaitAsync(limit, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return Answer.Unclear("no answer in time");
+        }
+    }
+
+    private async Task<Answer> RequestAsync(IPEndPoint api, RequestTemplate drawn, TimeSpan limit)
+    {
+        using var request = new HttpRequestMessage(drawn.Method, $"http://{api}{drawn.Path}");
+
+        // The handler would repeat a write without content after a lost connection.
+        request.Content = drawn.Body is { } body ? new StringContent(body, Encoding.UTF8, Json)
+            : drawn.IsRead ? null
+            : new ByteArrayContent([]);
+        (StoreAnswer? response, Answer? failure) = await SendAsync(request, limit, CancellationToken.None).ConfigureAwait(false);
+        ServerErrors.Note(response, drawn.ToString);
+        return failure ?? Answer.OfOwnEndpoint(response!);
+    }
 
     private HttpRequestMessage AdminRequest(HttpMethod method, IPEndPoint api, string path)
         => new(method, $"http://{api}{path}") { Headers = { Authorization = new AuthenticationHeaderValue("Bearer", adminToken) } };

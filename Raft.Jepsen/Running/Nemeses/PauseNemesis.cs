@@ -39,7 +39,9 @@ internal sealed class PauseNemesis(Load load) : Nemesis
     private Task ReadAsync(NemesisContext context, ulong node)
     {
         WorkKey[] keys = [.. load.Keys.Current.Where(key => key.IsOpen)];
-        return Task.WhenAll(_readers.Select((reader, number) => ReadAsync(context, reader, keys[number % keys.Length], node, number)));
+        return keys.Length == 0
+            ? Task.CompletedTask
+            : Task.WhenAll(_readers.Select((reader, number) => ReadAsync(context, reader, keys[number % keys.Length], node, number)));
     }
 
     private async Task ReadAsync(NemesisContext context, RecordedClient reader, WorkKey key, ulong node, int number)

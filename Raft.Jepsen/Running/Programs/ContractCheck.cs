@@ -18,14 +18,22 @@ internal sealed class ContractCheck(Cluster cluster, RunOptions options)
     /// <exception cref="HarnessException">The program does not keep the contract.</exception>
     public async Task RunAsync(CancellationToken stop)
     {
+        if (options.Requests.Count == 0)
+        {
+            await RequireOperationsAsync(stop).ConfigureAwait(false);
+        }
+
+        RequireData();
+    }
+
+    private async Task RequireOperationsAsync(CancellationToken stop)
+    {
         await SendAsync(ClientRequest.Append(Key, 1), stop).ConfigureAwait(false);
         Answer read = await SendAsync(ClientRequest.Read(Key), stop).ConfigureAwait(false);
         if (read.Seen() is not (null or ListValue))
         {
             throw new HarnessException($$"""The read of a list was answered with {{read.Body}}. Answer like {"value":[1,2]}.""");
         }
-
-        RequireData();
     }
 
     /// <summary>Repeats a request until it succeeds. It goes to the leader, because a program need not forward it.</summary>

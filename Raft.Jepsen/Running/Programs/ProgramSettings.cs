@@ -1,5 +1,6 @@
 using System.Globalization;
 using Raft.Core.Membership;
+using Raft.Core.Node.Rules;
 using Raft.Jepsen.Running.Network;
 using Raft.Jepsen.Running.Processes;
 using Raft.Jepsen.Serving;
@@ -15,7 +16,8 @@ internal static class ProgramSettings
     /// <param name="command">The program and its arguments.</param>
     /// <param name="node">The settings that the test node would get in its place.</param>
     /// <param name="network">Has the nodes' addresses.</param>
-    public static NodeLaunch Launch(IReadOnlyList<string> command, ServeOptions node, INodeNetwork network)
+    /// <param name="violations">The directory in which the node reports a broken rule.</param>
+    public static NodeLaunch Launch(IReadOnlyList<string> command, ServeOptions node, INodeNetwork network, string violations)
     {
         bool joins = node.Members.Count == 0;
         var settings = new Dictionary<string, object>
@@ -24,6 +26,9 @@ internal static class ProgramSettings
             ["URLS"] = $"http://{node.Api}",
             ["ASPNETCORE_URLS"] = $"http://{node.Api}",
             ["Data"] = node.Data,
+
+            // Not in the Raft section, because a program with an older library refuses settings that it does not know.
+            [ViolationReport.DirectoryVariable] = violations,
             ["Raft:ClusterId"] = ServeOptions.ClusterId,
             ["Raft:NodeId"] = node.Id,
             ["Raft:NodeIdFrom"] = "Configuration",
