@@ -4,54 +4,56 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Packaging;
 
-/// <summary>The key-value sample with the changes of the fault-testing guide, and the installed tool that tests it.</summary>
+/// <summary>The service of the fault-testing guide, with or without a bug, and the installed tool that tests it.</summary>
 internal sealed class FaultTestingGuide
 {
-    private const string Proposal = "await client.ProposeAsync(command, ct);";
-    private const string WithoutSession = "SessionCodec.Encode(SessionCommand.Plain(DateTimeOffset.UtcNow, command))";
+    private const string Append = "await office.Commands.ProposeAsync(client, new(request.Key, request.Value))";
+    private const string FreeSeat = "Enumerable.Range(1, sold.Length + 1).Except(sold.Select(ticket => ticket.Seat)).First()";
 
-    private readonly string[] _diffs =
-    [
-        .. File.ReadAllText(Path.Combine(Repository.Root, "docs", "raft", "fault-testing.md"))
-            .Split("```diff\n")[1..]
-            .Select(static block => block.Split("\n```")[0]),
-    ];
+    private static readonly string Page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "raft", "fault-testing.md"));
 
-    private readonly Dictionary<string, string> _files = Directory
-        .EnumerateFiles(Path.Combine(Repository.Root, "docs", "samples", "KeyValue"), "*.cs")
-        .ToDictionary(static path => Path.GetFileName(path), File.ReadAllText);
+    private readonly Dictionary<string, string> _files = new()
+    {
+        ["BoxOffice.cs"] = Blocks("csharp")[0],
+        ["Program.cs"] = Blocks("csharp")[1],
+    };
+
+    public FaultTestingGuide(Bug bug)
+    {
+        ApplyDiff(Blocks("diff")[1]);
+        Plant(bug);
+    }
 
     internal enum Bug
     {
         None,
+        SeatAfterTheLast,
+        SeatChosenByEndpoint,
+        CancellationThrows,
         ReadWithoutBarrier,
         AnswerBeforeCommit,
         RetryWithoutSession,
     }
 
-    /// <summary>The lines that the guide adds or changes to serve the contract. Its last diff is the bug.</summary>
-    public int AddedLines => _diffs[..^1].SelectMany(static diff => diff.Split('\n')).Count(static line => line.StartsWith('+'));
+    /// <summary>The options of the guide's first run.</summary>
+    public static string[] Requests =>
+        [
+            .. Page.Split("    raft-jepsen run ")[1]
+                .Split(" \\\n")[0]
+                .Split('\'', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries),
+        ];
 
-    public void WriteSources(string directory, Bug bug)
+    /// <summary>The lines that the guide adds for the check of linearizability.</summary>
+    public static int AddedLines => Blocks("diff")[1].Split('\n').Count(static line => line.StartsWith('+'));
+
+    public string StateMachine => _files["BoxOffice.cs"];
+
+    public void WriteSources(string directory)
     {
-        Array.ForEach(bug == Bug.ReadWithoutBarrier ? _diffs : _diffs[..^1], diff => Replace(Without('+', diff), Without('-', diff)));
-        if (bug == Bug.AnswerBeforeCommit)
-        {
-            Replace(Proposal, $"raft.TryForward({WithoutSession});");
-        }
-        else if (bug == Bug.RetryWithoutSession)
-        {
-            string attempt = $"await raft.ForwardAsync({WithoutSession}, ct);";
-            Replace(Proposal, $$"""while (true) { try { {{attempt}} break; } catch (OutcomeUnknownException) { } }""");
-        }
-
         foreach ((string name, string text) in _files)
         {
             File.WriteAllText(Path.Combine(directory, name), text);
         }
-
-        static string Without(char mark, string diff) =>
-            string.Join('\n', diff.Split('\n').Where(line => line[0] != mark).Select(static line => line[1..]));
     }
 
     /// <summary>Runs the tool, which must end with an exit code, and returns its result.</summary>
@@ -63,6 +65,63 @@ internal sealed class FaultTestingGuide
         );
         Assert.That(ended.ExitCode, Is.EqualTo(exitCode), ended.AllText);
         return JsonElement.Parse(ended.Text);
+    }
+
+    private static string[] Blocks(string language) =>
+        [.. Page.Split($"```{language}\n")[1..].Select(static block => block.Split("\n```")[0])];
+
+    private void Plant(Bug bug)
+    {
+        switch (bug)
+        {
+            case Bug.SeatAfterTheLast:
+                ApplyDiff(Blocks("diff")[0]);
+                break;
+            case Bug.SeatChosenByEndpoint:
+                Replace("bool Cancel = false", "bool Cancel = false, int Seat = 0");
+                Replace(FreeSeat, "order.Seat");
+                Replace(
+                    "(string show, long customer) => office.Commands.ProposeAsync(client, new(show, customer)));",
+                    $$"""
+                    async (string show, long customer, IRaft raft) =>
+                    {
+                        var sold = (await office.ReadAsync(raft)).GetValueOrDefault(show, []);
+                        return await office.Commands.ProposeAsync(client, new(show, customer, Seat: {{FreeSeat}}));
+                    });
+                    """
+                );
+                break;
+            case Bug.CancellationThrows:
+                Replace("RemoveAll(ticket => ticket.Customer == order.Customer)", "Remove(sold.First(t => t.Customer == order.Customer))");
+                break;
+            case Bug.ReadWithoutBarrier:
+                Replace("(await office.ReadAsync(raft))", "office.State");
+                break;
+            case Bug.AnswerBeforeCommit:
+                Replace(Append, "office.Commands.ProposeAsync(client, new(request.Key, request.Value)).Id");
+                break;
+            case Bug.RetryWithoutSession:
+                Replace(Append, "await Retry(new(request.Key, request.Value))");
+                Replace(
+                    "app.Run();",
+                    """
+                    app.Run();
+                    async Task<int?> Retry(Order order)
+                    {
+                        try { return await office.Commands.ProposeAsync(client, order).WaitAsync(TimeSpan.FromSeconds(1)); }
+                        catch (TimeoutException) { return await Retry(order); }
+                    }
+                    """
+                );
+                break;
+        }
+    }
+
+    private void ApplyDiff(string diff)
+    {
+        Replace(Without('+'), Without('-'));
+
+        string Without(char mark) => string.Join('\n', diff.Split('\n').Where(line => line[0] != mark).Select(static line => line[1..]));
     }
 
     private void Replace(string old, string replacement)

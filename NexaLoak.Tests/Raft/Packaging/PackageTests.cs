@@ -165,10 +165,53 @@ public sealed class PackageTests
         Assert.That(output, Does.Contain("\"role\": \"leader\"").And.Contain("\"isLeader\": true"));
     }
 
-    /// <summary>On loopback, as without root. A follower's missing replies show that the links can be cut there.</summary>
     [Test]
     [NonParallelizable]
     public async Task The_tool_finds_the_guides_bug_and_shows_its_timeline()
+    {
+        (JsonElement result, string output) = await RunGuideAsync(
+            FaultTestingGuide.Bug.SeatAfterTheLast, exitCode: 1, FaultTestingGuide.Requests);
+        Assert.That(
+            result.GetProperty("problems")[0].GetString(),
+            Does.StartWith("A rule is broken: A seat is sold twice.").And.Match("""after command .*"Cancel":false} at log index \d+"""));
+        string timeline = await File.ReadAllTextAsync(Path.Combine(output, "timeline.txt"));
+        Assert.That(timeline, Does.StartWith("Timeline of log index").And.Match(@"asks node \d: POST /shows/").And.Contain("has found it"));
+    }
+
+    [Test]
+    [NonParallelizable]
+    public async Task The_tool_reports_an_exception_in_Apply_and_counts_the_server_errors()
+    {
+        (JsonElement result, _) = await RunGuideAsync(FaultTestingGuide.Bug.CancellationThrows, exitCode: 1, FaultTestingGuide.Requests);
+        Assert.That(
+            result.GetProperty("problems")[0].GetString(),
+            Does.StartWith("Apply threw InvalidOperationException").And.Contain("at BoxOffice.Apply").And.Contain("AllowsException"));
+        Assert.That(result.GetProperty("server_errors").GetInt32(), Is.Positive);
+        Assert.That(result.GetProperty("first_server_error").GetString(), Does.Match("^DELETE /shows/.* -> status 500"));
+    }
+
+    [Test]
+    [NonParallelizable]
+    public async Task The_guides_service_passes_with_its_own_requests()
+    {
+        (JsonElement result, _) = await RunGuideAsync(
+            FaultTestingGuide.Bug.None, exitCode: 0, [.. FaultTestingGuide.Requests, "--nemesis", "kill,pause", "--time", "10s"]);
+        Assert.That((result.GetProperty("has_rules").GetBoolean(), result.GetProperty("server_errors").GetInt32()), Is.EqualTo((true, 0)));
+    }
+
+    [Test]
+    [Nightly]
+    [NonParallelizable]
+    public async Task The_default_run_finds_a_race_in_an_endpoint()
+    {
+        (JsonElement result, _) = await RunGuideAsync(FaultTestingGuide.Bug.SeatChosenByEndpoint, exitCode: 1, FaultTestingGuide.Requests);
+        Assert.That(result.GetProperty("problems")[0].GetString(), Does.StartWith("A rule is broken: A seat is sold twice."));
+    }
+
+    /// <summary>On loopback, as without root. A follower's missing replies show that the links can be cut there.</summary>
+    [Test]
+    [NonParallelizable]
+    public async Task The_tool_finds_a_stale_read_and_shows_its_timeline()
     {
         (JsonElement result, string output) = await RunGuideAsync(
             FaultTestingGuide.Bug.ReadWithoutBarrier, exitCode: 1, "--network", "loopback", "--nemesis", "reply", "--time", "15s");
@@ -184,7 +227,7 @@ public sealed class PackageTests
     public async Task The_guides_service_passes_under_kills_partitions_pauses_power_cuts_and_member_changes()
     {
         PowerCuttableDisks.Require();
-        Assert.That(new FaultTestingGuide().AddedLines, Is.AtMost(20));
+        Assert.That(FaultTestingGuide.AddedLines, Is.AtMost(20));
         (JsonElement result, _) = await RunGuideAsync(
             FaultTestingGuide.Bug.None, exitCode: 0, "--nemesis", "kill,partition,pause,powercut,member", "--time", "2m");
         Assert.That(result.GetProperty("strikes").EnumerateObject().Count(fault => fault.Value.GetInt32() > 0), Is.EqualTo(5));
@@ -265,7 +308,7 @@ public sealed class PackageTests
     {
         string name = $"guide-{Guid.NewGuid():N}";
         string sources = _folder.CreateSubdirectory($"{name}-sources").FullName, output = Path.Combine(sources, "run");
-        new FaultTestingGuide().WriteSources(sources, bug);
+        new FaultTestingGuide(bug).WriteSources(sources);
         string program = await BuildAsync(name, sources);
         return (await FaultTestingGuide.RunAsync(await _tool.Value, output, exitCode, [.. options, "--", "dotnet", program]), output);
     }

@@ -3,7 +3,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Packaging;
 
-/// <summary>A program that uses the testing package: the manual's first example, and then a state machine with planted bugs.</summary>
+/// <summary>A program that uses the testing package: the manual's first example, and then state machines with planted bugs.</summary>
 internal static partial class SimulationScenario
 {
     /// <summary>The manual's later examples follow it. They are compiled, and run only with an argument.</summary>
@@ -20,6 +20,16 @@ internal static partial class SimulationScenario
             {
                 Console.WriteLine($"{name}: {failure.Message}");
             }
+        }
+
+        try
+        {
+            var orders = new BoxOffice().Commands;
+            new ClusterSimulation<BoxOffice>(_ => new(), r => orders.Encode(new("a", r.Next(9), r.Next(2) == 0)), _ => "").Run();
+        }
+        catch (SimulationFailedException failure)
+        {
+            Console.WriteLine(failure.Message);
         }
 
         if (args.Length == 0)
@@ -45,9 +55,12 @@ internal static partial class SimulationScenario
 
         string page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "raft", "testing.md"));
         string[] examples = [.. Example().Matches(page).Select(static match => match.Groups["code"].Value)];
+        string office = new FaultTestingGuide(FaultTestingGuide.Bug.SeatAfterTheLast).StateMachine;
+        Assert.That(office.Replace("\n    ", "\n", StringComparison.Ordinal), Does.Contain(examples[1]), "The rule is that of the guide.");
+        File.WriteAllText(Path.Combine(directory, "BoxOffice.cs"), office);
         File.WriteAllLines(
             Path.Combine(directory, "Program.cs"),
-            ["using NexaLoak.Tests.Testing;", examples[0], PlantedBugs, .. examples[1..]]
+            ["using NexaLoak.Tests.Testing;", examples[0], PlantedBugs, .. examples[2..]]
         );
     }
 
@@ -59,6 +72,7 @@ internal static partial class SimulationScenario
         {
             Assert.That(output, Does.StartWith("20 seeds passed").And.Contain("None: 2 seeds passed").And.Not.Contain("not checked"));
             Assert.That(output, Does.Match(@"CounterNotSaved: IncompleteSnapshot: .*\n(  .*\n)+  JobBoard\._lastNumber after Restore: 0"));
+            Assert.That(output, Does.Contain("BrokenRule: A rule is broken: A seat is sold twice."));
             Assert.That(output, Does.Match("StringHashOrder: NondeterministicApply: .* iteration order of a hash table"));
             if (Raft.Testing.Processes.SystemClock.IsSupported)
             {
