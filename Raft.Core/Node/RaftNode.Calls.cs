@@ -21,6 +21,7 @@ public sealed partial class RaftNode
             return ValueTask.FromCanceled<ProposalResult>(cancellationToken);
         }
 
+        command = _versions.Complete(command);
         if ((command.Length > MaxCommandBytes ? TooLarge(command) : _versions.Check(command)) is { } refusal)
         {
             _metrics.OnProposalEnded(ProposalOutcome.Dropped, _metrics.ProposalStart());

@@ -216,7 +216,8 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
 
     /// <inheritdoc/>
     public bool TryForward(ReadOnlyMemory<byte> command)
-        => !_view.Leader.IsNone && _versions.Check(command) is null && _mailbox.TryPost(NodeInput.OfProposal(command, proposer: null));
+        => !_view.Leader.IsNone && _versions.Check(command) is null
+            && _mailbox.TryPost(NodeInput.OfProposal(_versions.Complete(command), proposer: null));
 
     /// <inheritdoc/>
     public ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default)

@@ -9,6 +9,9 @@ internal interface ILenientVersions
     /// </summary>
     int GetVersionToApply(ReadOnlySpan<byte> command);
 
+    /// <inheritdoc cref="MissingOffsets.For"/>
+    MissingOffsets? CreateMissingOffsets();
+
     /// <summary>What is unknown or malformed in a command; <c>null</c> if nothing is.</summary>
     string? FindReadError(ReadOnlySpan<byte> command);
 }

@@ -71,7 +71,14 @@ internal static class JsonContract
     {
         IJsonTypeInfoResolver resolver = json.TypeInfoResolver
             ?? throw new NotSupportedException("The JSON options have no TypeInfoResolver. Start from JsonSerializerOptions.Default.");
-        var copy = new JsonSerializerOptions(json) { IncludeFields = true, TypeInfoResolver = resolver.WithAddedModifier(check) };
+
+        // Sessions are evicted by the size of replies, so an indented one must be as long on Windows as elsewhere.
+        var copy = new JsonSerializerOptions(json)
+        {
+            IncludeFields = true,
+            NewLine = "\n",
+            TypeInfoResolver = resolver.WithAddedModifier(check),
+        };
 
         // Only read-only options resolve the types of a type's members at once.
         copy.MakeReadOnly();

@@ -164,6 +164,9 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     string? ILenientVersions.FindReadError(ReadOnlySpan<byte> command) => ReadVersion(command, _strictCommand).Error;
 
     /// <inheritdoc/>
+    MissingOffsets? ILenientVersions.CreateMissingOffsets() => MissingOffsets.For(_lenientCommand);
+
+    /// <inheritdoc/>
     public void UseVersion(int version) => ActiveVersion = version;
 
     /// <inheritdoc/>
@@ -179,6 +182,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
     {
         _observer = observer;
         VerifiedSnapshot.FindProblems(_state, _reader).ForEach(observer.OnProblem);
+        MachineDependence.FindProblems(_state, _stateType, typeof(TCommand), typeof(TReply)).ForEach(observer.OnProblem);
     }
 
     /// <inheritdoc/>

@@ -75,14 +75,18 @@ internal sealed partial class RestoredComparerTests
     {
         Check(ImmutableDictionary<string, int>.Empty, Pairs);
         Check(Empty, Pairs.WithComparers(null));
-        Check(ImmutableSortedSet<string>.Empty, ImmutableSortedSet.Create(AnyCase, "a", "B"));
+        Check(ImmutableSortedSet<string>.Empty, ImmutableSortedSet.Create(AnyCase, "a", "B"), sortsByCulture: true);
         Check([], ImmutableList.Create(Pairs));
         Check<IReadOnlyDictionary<string, int>>(Empty.ToFrozenDictionary(AnyCase), Pairs.ToFrozenDictionary(AnyCase));
 
-        static void Check<T>(T initial, T next)
+        static void Check<T>(T initial, T next, bool sortsByCulture = false)
         {
             var machine = new Machine<Box<T>>(new(initial), new(next));
             List<string> warnings = Observe(machine);
+            Assert.That(
+                warnings.RemoveAll(static text => text.Contains("compares strings by culture")),
+                Is.EqualTo(sortsByCulture ? 1 : 0)
+            );
             RoundTrip(machine);
             RoundTrip(machine);
             Assert.That(warnings.Single(), Does.StartWith("Box.Value is restored with another comparer"));

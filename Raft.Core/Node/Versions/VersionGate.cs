@@ -11,12 +11,14 @@ internal sealed class VersionGate
     /// <summary>Outside clients recognize the refusal by this text, which is the same in all versions.</summary>
     public const string Unreadable = "The command is malformed, or too new";
 
+    private readonly MissingOffsets? _offsets;
     private volatile int _active = 1;
 
     public VersionGate(object stateMachine)
     {
         Machine = IStateMachineWrapper.Find<IVersionedStateMachine>(stateMachine);
         HasSessions = IStateMachineWrapper.Find<ITimedStateMachine>(stateMachine) is not null;
+        _offsets = (Machine as ILenientVersions)?.CreateMissingOffsets();
         Supported = Machine?.Version ?? 1;
         if (Supported is < 1 or > ClusterConfiguration.MaxStateVersion)
         {
@@ -50,6 +52,12 @@ internal sealed class VersionGate
 
         _active = core.CommittedConfiguration.StateVersion;
     }
+
+    /// <summary>The command as it goes into the log: see <see cref="MissingOffsets"/>. Thread-safe.</summary>
+    public ReadOnlyMemory<byte> Complete(ReadOnlyMemory<byte> command) =>
+        _offsets is null || Unwrap(command) is not { } inner || _offsets.Add(inner.Span) is not { } completed ? command
+        : HasSessions && SessionCodec.TryDecode(command, out SessionCommand outer) ? SessionCodec.Encode(outer with { Payload = completed })
+        : completed;
 
     /// <summary>
     /// Why a command is refused; <c>null</c> if it is not. The proposer's node checks, because an older leader cannot. Thread-safe.

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 
@@ -6,12 +7,18 @@ namespace Raft.Core.StateMachine.Members;
 /// <summary>Finds the values that members get from their initializers, by reading an empty JSON object.</summary>
 internal sealed class MemberDefaults(JsonSerializerOptions json)
 {
-    private readonly JsonSerializerOptions _lenient = new(json)
-    {
-        RespectNullableAnnotations = false,
-        RespectRequiredConstructorParameters = false,
-        TypeInfoResolver = json.TypeInfoResolver!.WithAddedModifier(AllowBlank),
-    };
+    /// <summary>Each copy builds its own metadata, which is slow.</summary>
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
+
+    private readonly JsonSerializerOptions _lenient = AllowBlanks(json);
+
+    /// <summary>Options that read an object without its required members.</summary>
+    public static JsonSerializerOptions AllowBlanks(JsonSerializerOptions json) => Copies.GetValue(json, static original => new(original)
+            {
+                RespectNullableAnnotations = false,
+                RespectRequiredConstructorParameters = false,
+                TypeInfoResolver = original.TypeInfoResolver!.WithAddedModifier(AllowBlank),
+            });
 
     public void Assign(Type type, JsonLayout layout)
     {

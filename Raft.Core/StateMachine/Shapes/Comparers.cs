@@ -12,18 +12,20 @@ internal static class Comparers
 
     /// <summary>The comparer, or <c>null</c> if it acts like the default.</summary>
     public static object? FindCustom(object collection) =>
-        Of(collection) is { } comparer && (comparer == StringComparer.Ordinal ? SortsByCulture(collection) : !IsDefault(comparer.GetType()))
+        Of(collection) is { } comparer && (comparer == StringComparer.Ordinal ? SortsByCulture(collection) : !IsDefault(comparer))
             ? comparer
             : null;
 
+    public static object? Of(object collection) => Properties.GetOrAdd(collection.GetType(), FindProperty)?.GetValue(collection);
+
+    public static bool IsDefault(object? comparer) =>
+        comparer?.GetType()
+            is null
+                or { Namespace: "System.Collections.Generic", Name: not ("ComparisonComparer`1" or "DelegateEqualityComparer`1") };
+
     /// <summary>Whether the default comparer of such a collection would sort strings by culture.</summary>
     private static bool SortsByCulture(object collection) =>
-        collection.GetType().Name.Contains("Sorted", StringComparison.Ordinal) && Comparer<string>.Default.Compare("a", "B") < 0;
-
-    private static bool IsDefault(Type comparer) =>
-        comparer is { Namespace: "System.Collections.Generic", Name: not ("ComparisonComparer`1" or "DelegateEqualityComparer`1") };
-
-    private static object? Of(object collection) => Properties.GetOrAdd(collection.GetType(), FindProperty)?.GetValue(collection);
+        SupportedTypes.IsSorted(collection.GetType()) && Comparer<string>.Default.Compare("a", "B") < 0;
 
     [DynamicDependency("KeyComparer", typeof(ImmutableDictionary<,>))]
     [DynamicDependency("KeyComparer", typeof(ImmutableSortedDictionary<,>))]

@@ -8,8 +8,12 @@ internal sealed record ShapeProblem(bool PreventsRestore, string Text)
     /// <summary>What a restarted node may do because of it; <c>null</c> for a mutable member.</summary>
     public string? RestartEffect { get; init; }
 
+    /// <summary>The setting of the machine that its value depends on; <c>null</c> for any other problem.</summary>
+    public string? MachineSetting { get; init; }
+
     public override string ToString() =>
         PreventsRestore ? $"A snapshot cannot restore the state. {Text} Until then, such snapshots fail, and the log is retained."
         : RestartEffect is not null ? $"{Text} Until then, a restarted node may {RestartEffect}."
+        : MachineSetting is not null ? $"{Text} Until then, a node with another {MachineSetting} may diverge."
         : $"The state is mutable. {Text} Until then, a failed command or a reader can change the state.";
 }

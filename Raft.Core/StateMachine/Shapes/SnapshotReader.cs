@@ -20,7 +20,7 @@ internal sealed class SnapshotReader
     /// <param name="warn">Called once for each member whose comparer or text is not restored.</param>
     public SnapshotReader(object initial, JsonTypeInfo type, Action<ShapeProblem> warn)
     {
-        (Type, _withComparers, _warn, _templates) = (type, type, warn, FindTemplates(initial, type));
+        (Type, _withComparers, _warn, _templates) = (type, type, warn, TryFingerprint(initial, type)?.FindCustomCollections() ?? []);
         _withPlaceholders = new(() => Modify(AcceptPlaceholders));
         if (_templates.Count > 0)
         {
@@ -38,6 +38,20 @@ internal sealed class SnapshotReader
     public static bool AcceptsConverter(JsonTypeInfo owner, JsonPropertyInfo property) =>
         property is { CustomConverter: null, NumberHandling: null, ObjectCreationHandling: null or JsonObjectCreationHandling.Replace }
         && owner.NumberHandling is null;
+
+    /// <summary>Returns <c>null</c> for an initial state that cannot be stored.</summary>
+    public static StateFingerprint? TryFingerprint(object initial, JsonTypeInfo type)
+    {
+        try
+        {
+            return new StateFingerprint(initial, type, CancellationToken.None);
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The node still starts. VerifiedSnapshot.FindProblems meets the same error, and reports it.
+            return null;
+        }
+    }
 
     public object? Read(Stream content) => JsonSerializer.Deserialize(content, _withComparers);
 
@@ -87,19 +101,6 @@ internal sealed class SnapshotReader
         }
 
         return null;
-    }
-
-    private static Dictionary<(string Name, Type Type), object> FindTemplates(object initial, JsonTypeInfo type)
-    {
-        try
-        {
-            return new StateFingerprint(initial, type, CancellationToken.None).FindCustomCollections();
-        }
-        catch (Exception error) when (error is not OutOfMemoryException)
-        {
-            // The node still starts. VerifiedSnapshot.FindProblems meets the same error, and reports it.
-            return [];
-        }
     }
 
     private JsonSerializerOptions Modify(Action<JsonTypeInfo> modifier)

@@ -60,6 +60,12 @@ internal sealed class StateFingerprint
             .Where(static pair => pair.Value is { First.Comparer: not null, HasMixedComparers: false })
             .ToDictionary(static pair => pair.Key, static pair => pair.Value.First!.Value.Collection);
 
+    /// <summary>The first set or dictionary of each member that has one.</summary>
+    public Dictionary<(string Name, Type Type), object> FindKeyedCollections() =>
+        _members
+            .Where(static pair => pair.Value.First is not null)
+            .ToDictionary(static pair => pair.Key, static pair => pair.Value.First!.Value.Collection);
+
     public IEnumerable<string> FindChangedComparers(StateFingerprint restored) =>
         from pair in _members
         where restored._members.TryGetValue(pair.Key, out Member? other) && other.ComparerSum != pair.Value.ComparerSum
@@ -112,7 +118,7 @@ internal sealed class StateFingerprint
     }
 
     /// <summary>A default <c>ImmutableArray</c> cannot be enumerated, and has the hash code 0.</summary>
-    private static bool IsDefaultArray(IEnumerable items) => items is ValueType and IStructuralEquatable && items.GetHashCode() == 0;
+    public static bool IsDefaultArray(IEnumerable items) => items is ValueType and IStructuralEquatable && items.GetHashCode() == 0;
 
     private Member GetMember(string name, Type type, int depth) =>
         _members.GetValueOrDefault((name, type)) ?? (_members[(name, type)] = new(name, _json.GetTypeInfo(type), depth));

@@ -76,6 +76,9 @@ internal static class SupportedTypes
     public static bool IsKeyed(Type type) =>
         IsFromDotNet(type) ? NameHas(type, "Set", "Dictionary", "Sorted", "Hashtable") : type.BaseType is { } parent && IsKeyed(parent);
 
+    public static bool IsSorted(Type type) =>
+        IsFromDotNet(type) ? NameHas(type, "Sorted") : type.BaseType is { } parent && IsSorted(parent);
+
     /// <summary>Whether the order of a collection is data, and does not follow from a comparer.</summary>
     public static bool IsOrdered(Type type) => IsFromDotNet(type) && (NameHas(type, "Ordered") || !(IsKeyed(type) || NameHas(type, "Bag")));
 
