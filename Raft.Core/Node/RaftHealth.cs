@@ -5,8 +5,11 @@ namespace Raft.Core.Node;
 /// <param name="Reason">The cause and the remedy; empty if the node is healthy.</param>
 public sealed record RaftHealth(RaftHealthState State, string Reason)
 {
-    private const string RebuildRemedy
-        = "While the other voters run, stop that node, copy and then delete the replica's Raft storage and state, and let it rejoin.";
+    /// <summary>A replica that is rebuilt diverges again unless its data was the cause, so that step comes last.</summary>
+    internal const string DivergenceRemedy
+        = "Give it the program version, time zone and culture of the other nodes, or fix the code that is not deterministic, and restart "
+            + "it. Only if it then still differs, rebuild it: while the other voters run, stop it, copy and then delete its Raft storage "
+            + "and state, and let it rejoin.";
 
     private const string NoMajorityRemedy
         = "If no majority of the voters is intact, run QuorumRecovery (with groups, GroupRecovery) on an intact node, or restore a backup.";
@@ -33,7 +36,8 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { StateRefusal: { } refusal } => new(RaftHealthState.Unhealthy, refusal),
             { IsStateDiverged: true } => new(
                 RaftHealthState.Unhealthy,
-                $"This replica's state differs from the majority's, so it serves no reads and does not lead. {RebuildRemedy}"),
+                $"This replica's state differs from the majority's{(status.StateDifference is { } how ? $" ({how})" : "")}, so it serves "
+                    + $"no reads and does not lead. {DivergenceRemedy}"),
             { IsRejoining: true } => new(
                 RaftHealthState.Unhealthy,
                 $"This node lost data. It votes again once it has caught up. {NoMajorityRemedy}{witness}"),
@@ -58,8 +62,8 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                     + "trust, and rebuild the others one at a time."),
             { DivergedMembers: [var member, ..] } => new(
                 RaftHealthState.Degraded,
-                $"The state of node {member} differs from the majority's. If it was just updated, roll it back. Otherwise, rebuild it. "
-                    + RebuildRemedy),
+                $"The state of node {member} differs from the majority's; its log says how. If it was just updated, roll it back. "
+                    + DivergenceRemedy),
             { IsStorageStalled: true } => new(RaftHealthState.Degraded, "The storage is not responding."),
             { IsStateMachineStalled: true } => new(
                 RaftHealthState.Degraded, $"The state machine is stalled; it has applied everything up to index {status.AppliedIndex}."),

@@ -88,7 +88,8 @@ public sealed partial class RaftNode
         difference is null
             ? null
             : $"This replica has not reproduced the acknowledged state, and does not serve: {difference}. Its data is intact, so start the "
-                + "previous version. If the code is unchanged, the state machine is not deterministic. If all nodes refuse and you "
+                + "previous version. If the code is unchanged, give the node its previous time zone and culture, or those of the other "
+                + "nodes. If they are the same, the state machine is not deterministic. If all nodes refuse and you "
                 + "accept the changed state, restart them with Raft:AcceptChangedStateUntil="
                 + _time.GetUtcNow().AddHours(1).ToString("yyyy-MM-ddTHH:mmZ", CultureInfo.InvariantCulture)
                 + " or another time in the near future.";

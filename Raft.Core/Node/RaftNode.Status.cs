@@ -122,7 +122,7 @@ public sealed partial class RaftNode
             && view.IsReplicationStalled == IsReplicationStalled && view.IsApplyDelayed == IsApplyDelayed
             && view.IsStateDiverged == _core.IsStateDiverged && view.IsStateDisputed == IsStateDisputed
             && ReferenceEquals(view.DivergedMembers, _divergedMembers) && view.AwaitsComparison == AwaitsComparison
-            && ReferenceEquals(view.StateRefusal, _stateRefusal)
+            && ReferenceEquals(view.StateRefusal, _stateRefusal) && ReferenceEquals(view.StateDifference, _checksums?.Replica.Difference)
             && view.IsOverloaded == IsOverloaded && view.HasDiverged != _core.DivergentLeader.IsNone
             && ReferenceEquals(view.RejoiningMembers, _rejoiningMembers) && ReferenceEquals(view.IdentityConflict, IdentityConflict)
             && view.SnapshotFailures == _snapshotFailures && ReferenceEquals(view.SnapshotFailure, _snapshotFailure);
@@ -150,6 +150,7 @@ public sealed partial class RaftNode
             IsStateDisputed = IsStateDisputed,
             AwaitsComparison = AwaitsComparison,
             StateRefusal = _stateRefusal,
+            StateDifference = _checksums?.Replica.Difference,
             DivergedMembers = _divergedMembers,
             HasDiverged = !_core.DivergentLeader.IsNone,
             LastIndex = _core.LastLogId.Index,

@@ -103,6 +103,9 @@ public sealed record RaftStatus
     /// <summary>What the replica has not reproduced since its start, and the remedy.</summary>
     internal string? StateRefusal { get; init; }
 
+    /// <summary>The members or the checksum in which the replica differs from the majority.</summary>
+    internal string? StateDifference { get; init; }
+
     /// <summary>The replica has restarted, and its checksum has not been compared with the others' yet.</summary>
     internal bool AwaitsComparison { get; init; }
 

@@ -37,6 +37,9 @@ internal sealed partial class ChecksumReplica(
     /// <summary>A majority has contradicted the state that this replica served. It is stored, unlike a refusal at the start.</summary>
     public required bool IsDiverged { get; set; }
 
+    /// <summary>How the state began to differ from the majority's; <c>null</c> if it agrees, or is not compared yet.</summary>
+    public string? Difference { get; private set; }
+
     public UnorderedMembers Unordered => probe.Unordered;
 
     public bool ExchangesReports => guard is not null;
@@ -157,8 +160,15 @@ internal sealed partial class ChecksumReplica(
             Unordered.Learn(round.Own, round.Majority, report.IsServing);
         }
 
+        if (round.Own?.Matches(round.Majority) is not { } matches)
+        {
+            return;
+        }
+
+        Difference = matches ? null : Difference ?? round.Own.DescribeDifference(round.Majority!);
+
         // A replica that has not served yet is refused instead, which leaves no trace for its previous version.
-        if (round.Own?.Matches(round.Majority) is not { } matches || IsDiverged != matches || (!matches && guard?.IsAdmitted == false))
+        if (IsDiverged != matches || (!matches && guard?.IsAdmitted == false))
         {
             return;
         }
@@ -167,8 +177,7 @@ internal sealed partial class ChecksumReplica(
         core.SetDiverged(core.Id, IsDiverged || guard?.Refusal is not null);
         if (IsDiverged)
         {
-            string difference = round.Own.DescribeDifference(round.Majority!);
-            LogDiverged(round.Index, difference);
+            LogDiverged(round.Index, Difference!);
         }
         else
         {
@@ -239,7 +248,8 @@ internal sealed partial class ChecksumReplica(
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "This replica has diverged: its state at index {Index} is not the majority's ({Difference}). "
-            + "It serves no reads and does not lead. Stop it, copy and then delete its data, and let it rejoin"
+            + "It serves no reads and does not lead. "
+            + RaftHealth.DivergenceRemedy
     )]
     private partial void LogDiverged(ulong index, string difference);
 

@@ -142,7 +142,15 @@ internal sealed class ChecksumRound(ulong term, ulong number, ulong index)
             Reports
                 .Where(known => known.Value.Checksum is not null)
                 .Select(known => $", node {known.Key} has {known.Value.Checksum!.Value:x16}")
-        );
+        )
+        + DescribeMembers();
+
+    /// <summary>Names the members of a typed state in which the first replica that differs from this one does.</summary>
+    private string DescribeMembers() =>
+        Reports.FirstOrDefault(known => known.Value.Checksum is { Members: not null } other && other.Matches(Own) == false)
+            is { Value.Checksum: { } differing } found
+            ? $". On node {found.Key}, {differing.DescribeDifference(Own!)}"
+            : "";
 
     private bool MayVote(NodeId member, ClusterConfiguration members) =>
         Reports[member] is { Checksum: not null, Standing: not ReplicaStanding.Refused } report
