@@ -29,9 +29,17 @@ public static class FasterRaftBuilderExtensions
             HostedNode? node = services.GetService<HostedNode>();
             FasterStorageOptions described = options(services) with { HostedNode = node?.ToString() ?? "" };
             described = node is { PortableDisk: true } ? described with { PortableDisk = true } : described;
+            if (node is { IsInspected: true } && !HasFiles(described.Directory))
+            {
+                throw new StorageOpenException(
+                    $"{Path.GetFullPath(described.Directory)} holds no data of a node. Specify the data directory of a stopped node.");
+            }
+
             ILogger<FasterRaftStorage>? logger = services.GetService<ILogger<FasterRaftStorage>>();
             return node?.Beginning is { } backup ? backup.Open(() => FasterRaftStorage.Open(described, logger)) : FasterRaftStorage.Open(described, logger);
         });
         return builder;
     }
+
+    private static bool HasFiles(string directory) => Directory.Exists(directory) && Directory.EnumerateFiles(directory).Any();
 }

@@ -16,6 +16,9 @@ public sealed record HostedNode(string ClusterId, NodeId Id)
     /// <summary>Whether the host asks its storage to use only portable file APIs, on Linux too. For development.</summary>
     public bool PortableDisk { get; init; }
 
+    /// <summary>Whether the host only inspects the node, so that a storage that does not exist must not be created.</summary>
+    public bool IsInspected { get; init; }
+
     /// <summary>Both, as in <c>shop/1</c>.</summary>
     public override string ToString() => $"{ClusterId}/{Id}";
 }

@@ -10,7 +10,7 @@ internal sealed class HostNodeId(string section) : IPostConfigureOptions<RaftHos
 {
     public void PostConfigure(string? name, RaftHostOptions options)
     {
-        if (options.NodeIdFrom == NodeIdSource.Configuration)
+        if (options.NodeIdFrom == NodeIdSource.Configuration || options.VerifyBackup is [_, ..])
         {
             return;
         }

@@ -48,19 +48,22 @@ public static class RaftAsyncStateMachineExtensions
 
     private static IRaftBuilder Use(IRaftBuilder builder, Func<IServiceProvider, IAsyncStateMachine> resolve)
     {
-        builder.Services.AddSingleton<AsyncNodeFactory>(provider =>
-            (options, storage, transport) =>
+        builder.Services.AddSingleton(provider => new AsyncMachine(resolve(provider)));
+        builder.Services.AddSingleton<AsyncNodeFactory>(static provider =>
+        {
+            IAsyncStateMachine machine = provider.GetRequiredService<AsyncMachine>().Value;
+            return (options, storage, transport) =>
                 provider.GetService<IStateMachine>() is null
                     ? new RaftNode(
                         options,
                         storage,
                         transport,
-                        resolve(provider),
+                        machine,
                         provider.GetService<TimeProvider>(),
                         provider.GetService<ILogger<RaftNode>>()
                     )
-                    : throw new InvalidOperationException("The Raft node has a synchronous and an asynchronous state machine. Remove one.")
-        );
+                    : throw new InvalidOperationException("The Raft node has a synchronous and an asynchronous state machine. Remove one.");
+        });
         return builder;
     }
 }

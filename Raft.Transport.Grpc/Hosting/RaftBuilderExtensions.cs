@@ -27,18 +27,8 @@ public static class RaftBuilderExtensions
             services.Configure<RaftHostOptions>(options => configure(options.Transport));
         }
 
-        services.AddSingleton(LoadCredentials);
-        services.AddSingleton(static provider =>
-        {
-            RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
-            return new GrpcRaftTransport(
-                options.Self(),
-                options.Peers(),
-                Credentials(provider, options),
-                options.Transport,
-                provider.GetService<ILogger<GrpcRaftTransport>>(),
-                provider.GetService<TimeProvider>());
-        });
+        services.AddSingleton(static provider => CreatePart(provider, LoadCredentials));
+        services.AddSingleton(static provider => CreatePart(provider, CreateTransport));
         services.AddSingleton<IRaftTransport>(static provider => provider.GetRequiredService<GrpcRaftTransport>());
         services.AddSingleton<RaftServer>();
         return builder;
@@ -57,6 +47,25 @@ public static class RaftBuilderExtensions
     /// <summary>The node's credentials, or <c>null</c> if it uses plaintext.</summary>
     internal static PeerAuthentication? Credentials(IServiceProvider provider, RaftHostOptions options)
         => RaftHostOptionsValidator.IsPlaintext(options) ? null : provider.GetRequiredService<PeerAuthentication>();
+
+    /// <summary>The host creates these parts before the node, and a command needs none of them.</summary>
+    private static T CreatePart<T>(IServiceProvider provider, Func<IServiceProvider, T> create)
+    {
+        provider.GetService<HostCommands>()?.Run();
+        return StartRefusals.Create(() => create(provider));
+    }
+
+    private static GrpcRaftTransport CreateTransport(IServiceProvider provider)
+    {
+        RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
+        return new GrpcRaftTransport(
+            options.Self(),
+            options.Peers(),
+            Credentials(provider, options),
+            options.Transport,
+            provider.GetService<ILogger<GrpcRaftTransport>>(),
+            provider.GetService<TimeProvider>());
+    }
 
     private static PeerAuthentication LoadCredentials(IServiceProvider provider)
     {

@@ -83,7 +83,8 @@ public static class RaftGroupExtensions
         services.AddSingleton(static provider => new CatalogTransport(
             provider.GetRequiredService<SharedTransport>().CreateTransport(default)
         ));
-        services.AddSingleton(provider => CreateGroups(provider, group => create(provider, group), sessions));
+        services.AddSingleton(provider => new GroupMachines(group => create(provider, group), sessions));
+        services.AddSingleton(CreateGroups);
         services.AddHostedService<RaftGroupsService>();
         return builder;
     }
@@ -139,8 +140,9 @@ public static class RaftGroupExtensions
         };
     }
 
-    private static RaftGroups CreateGroups(IServiceProvider provider, Func<GroupContext, object> create, bool sessions)
+    private static RaftGroups CreateGroups(IServiceProvider provider)
     {
+        (Func<GroupContext, object> create, bool sessions) = provider.GetRequiredService<GroupMachines>();
         RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
         return new RaftGroups(
             new RaftGroupSetup

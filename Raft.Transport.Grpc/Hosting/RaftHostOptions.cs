@@ -69,6 +69,24 @@ public sealed class RaftHostOptions
     public string? Restore { get; set; }
 
     /// <summary>
+    /// A backup file to restore into the state machine instead of starting the node, which needs no other option. The host prints what the
+    /// file holds, and ends its start with <see cref="Microsoft.Extensions.Hosting.HostAbortedException"/>. If nothing catches that, the
+    /// process exits with code 0.
+    /// </summary>
+    public string? VerifyBackup { get; set; }
+
+    /// <summary>
+    /// Prints what the stopped node holds, and the value for <see cref="Recover"/>. It ends like <see cref="VerifyBackup"/>.
+    /// </summary>
+    public bool Inspect { get; set; }
+
+    /// <summary>
+    /// The value that <see cref="Inspect"/> printed. It makes this node the only member of a cluster that has lost its majority, and ends
+    /// like <see cref="VerifyBackup"/>. At later starts it only causes a warning.
+    /// </summary>
+    public string? Recover { get; set; }
+
+    /// <summary>
     /// Makes the durable storage use its portable disk layer on Linux too, as it does on Windows and macOS. For development only: its
     /// durability is weaker.
     /// </summary>

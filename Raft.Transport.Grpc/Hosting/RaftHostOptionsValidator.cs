@@ -18,13 +18,27 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
 
     public ValidateOptionsResult Validate(string? name, RaftHostOptions options)
     {
-        string[] problems = [.. Identity(options), .. Members(options), .. Tls(options), .. Listen(options), .. Node(options), .. Limits(options)];
+        string[] problems = options.VerifyBackup is [_, ..] ? [.. Verification(options)]
+            : [.. Identity(options), .. Members(options), .. Tls(options), .. Listen(options), .. Node(options), .. Limits(options)];
         return problems.Length == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(problems);
     }
 
     /// <summary>True if the node uses plaintext: it has no credentials, and plaintext is allowed.</summary>
     public static bool IsPlaintext(RaftHostOptions options)
         => options.Transport.AllowPlaintextOnLoopback && options.Tls is { Certificate: null, Key: null, Authority: null, Revoked: null };
+
+    private IEnumerable<string> Verification(RaftHostOptions options)
+    {
+        if (options.Inspect)
+        {
+            yield return $"{section}:VerifyBackup cannot be combined with Inspect: run one after the other.";
+        }
+
+        if (!File.Exists(options.VerifyBackup))
+        {
+            yield return $"{section}:VerifyBackup '{options.VerifyBackup}' does not exist: set it to a backup file, or remove the key.";
+        }
+    }
 
     private IEnumerable<string> Identity(RaftHostOptions options)
     {

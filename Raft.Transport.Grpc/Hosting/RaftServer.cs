@@ -58,10 +58,16 @@ internal sealed class RaftServer(
                 application.GetRequiredService<PeerRoutes>().AddServer(endpoints);
             })
             .Build();
-        await _services
-            .GetRequiredService<IServer>()
-            .StartAsync(new Requests(_services, pipeline), cancellationToken)
-            .ConfigureAwait(false);
+        try
+        {
+            IServer server = _services.GetRequiredService<IServer>();
+            await server.StartAsync(new Requests(_services, pipeline), cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error)
+        {
+            StartRefusals.NoteBinding(error, $"{endPoint}", "Raft:Listen or this node's address in Raft:Peers");
+            throw;
+        }
     }
 
     /// <summary>Stops the server. Idempotent.</summary>

@@ -22,7 +22,8 @@ public static partial class RaftServices
 
     /// <summary>
     /// Adds a node that starts and stops with the application. The section's keys are the properties of <see cref="RaftHostOptions"/>. If
-    /// the node fails, it logs the cause and stops the application with exit code 1.
+    /// the node fails, it logs the cause and stops the application with exit code 1. A refused start throws; if nothing catches that, the
+    /// process prints the reason and exits with code 1.
     /// </summary>
     /// <returns>A builder for the storage, the transport and the state machine.</returns>
     /// <exception cref="InvalidOperationException">The application has a node already.</exception>
@@ -41,7 +42,10 @@ public static partial class RaftServices
         return builder;
     }
 
-    /// <summary>Adds a node that starts and stops with the application, and is configured in code.</summary>
+    /// <summary>
+    /// Adds a node that starts and stops with the application, and is configured in code. It reads only the keys <c>Raft:Inspect</c>,
+    /// <c>Raft:Recover</c> and <c>Raft:VerifyBackup</c> from the application's configuration.
+    /// </summary>
     /// <inheritdoc cref="AddRaft(IServiceCollection, IConfigurationSection)"/>
     public static IRaftBuilder AddRaft(this IServiceCollection services, Action<RaftHostOptions> configure)
     {
@@ -49,6 +53,13 @@ public static partial class RaftServices
         ArgumentNullException.ThrowIfNull(configure);
         IRaftBuilder builder = AddNode(services, DefaultSection);
         services.Configure(configure);
+        services.AddOptions<RaftHostOptions>().Configure<IServiceProvider>(static (options, provider) =>
+        {
+            if (provider.GetService<IConfiguration>() is { } configuration)
+            {
+                HostCommands.ReadKeys(configuration.GetSection(DefaultSection), options);
+            }
+        });
         return builder;
     }
 
@@ -59,6 +70,9 @@ public static partial class RaftServices
             throw new InvalidOperationException("AddRaft was called twice; an application hosts one node.");
         }
 
+        StartRefusals.WatchProcess();
+        RefusalLoggerFactory.ReplaceStandard(services);
+        services.AddSingleton(provider => new HostCommands(provider, section));
         services.AddSingleton<IPostConfigureOptions<RaftHostOptions>>(new HostNodeId(section));
         services.AddSingleton<IValidateOptions<RaftHostOptions>>(new RaftHostOptionsValidator(section));
         services.AddOptions<RaftHostOptions>().ValidateOnStart();
@@ -67,7 +81,7 @@ public static partial class RaftServices
             RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
             return new HostedNode(options.ClusterId!, new NodeId(options.NodeId))
             {
-                Beginning = options.Restore is { } file
+                Beginning = options is { Restore: { } file, Inspect: false }
                     ? new HostedBackup(file, options.Configuration())
                     {
                         Groups = provider.GetService<IGroupStorage>,
@@ -75,6 +89,7 @@ public static partial class RaftServices
                     }
                     : null,
                 PortableDisk = options.PortableDisk,
+                IsInspected = options.Inspect,
             };
         });
         services.AddSingleton(CreateNode);
@@ -119,29 +134,39 @@ public static partial class RaftServices
         StopTimeout = options.StopTimeout,
     };
 
+    internal static IRaftStorage RequireStorage(IServiceProvider provider)
+        => Require<IRaftStorage>(provider, "storage, such as UseFasterStorage");
+
     private static RaftNode CreateNode(IServiceProvider provider)
     {
+        provider.GetRequiredService<HostCommands>().Run();
         RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
-        IRaftStorage storage = Require<IRaftStorage>(provider, "storage, such as UseFasterStorage");
+        (IRaftStorage storage, IRaftTransport transport) = StartRefusals.Create(() => OpenParts(provider, options));
+        RaftNodeOptions node = NodeOptions(options, canWait: storage.StorageId != 0);
+
+        // The application's constructors run apart from the refusals, so that their bugs keep their stack traces.
+        if (provider.GetService<AsyncNodeFactory>() is { } create)
+        {
+            return StartRefusals.Create(() => create(node, storage, transport));
+        }
+
+        IStateMachine machine = provider.GetService<IStateMachine>() ?? new NoStateMachine();
+        return StartRefusals.Create(() => new RaftNode(
+            node, storage, transport, machine, provider.GetService<TimeProvider>(), provider.GetService<ILogger<RaftNode>>()));
+    }
+
+    private static (IRaftStorage, IRaftTransport) OpenParts(IServiceProvider provider, RaftHostOptions options)
+    {
+        IRaftStorage storage = RequireStorage(provider);
         if (options.Restore is not null && storage.Recovered.IsEmpty)
         {
             throw new InvalidOperationException(
                 $"{storage.GetType().Name} does not support {nameof(HostedNode)}.{nameof(HostedNode.Beginning)}, so nothing was restored.");
         }
 
-        RaftNodeOptions node = NodeOptions(options, canWait: storage.StorageId != 0);
-        if (provider.GetService<AsyncNodeFactory>() is { } create)
-        {
-            return create(node, storage, Require<IRaftTransport>(provider, "transport, such as UseGrpcTransport"));
-        }
-
-        return new RaftNode(
-            node,
+        return (
             storage,
-            provider.GetService<CatalogTransport>()?.Value ?? Require<IRaftTransport>(provider, "transport, such as UseGrpcTransport"),
-            provider.GetService<IStateMachine>() ?? new NoStateMachine(),
-            provider.GetService<TimeProvider>(),
-            provider.GetService<ILogger<RaftNode>>());
+            provider.GetService<CatalogTransport>()?.Value ?? Require<IRaftTransport>(provider, "transport, such as UseGrpcTransport"));
     }
 
     private static T Require<T>(IServiceProvider provider, string what)

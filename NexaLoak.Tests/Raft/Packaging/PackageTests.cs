@@ -163,6 +163,12 @@ public sealed class PackageTests
 
         Assert.That(output, Does.StartWith("""{"id":1,"role":"leader","""));
         Assert.That(output, Does.Contain("\"role\": \"leader\"").And.Contain("\"isLeader\": true"));
+
+        // Its options are set in code, and it does not pass its arguments on.
+        string inspection = await ProgramRun.CheckAsync(
+            "env", "Raft__Inspect=true", Path.Combine(project, "native", "Program"),
+            $"{LoopbackPort.Reserve()}", $"{LoopbackPort.Reserve()}", Path.Combine(project, "data"));
+        Assert.That(inspection, Does.StartWith("Node 1 of the cluster native").And.Contain("--Raft:Recover=1/"));
     }
 
     [Test]

@@ -9,9 +9,11 @@ namespace Raft.Core.Node.Restarts;
 /// A restore has dropped members that seem to hold data. They may also have been computed properties, so a serving replica can clear it.
 /// </summary>
 /// <param name="Index">The snapshot's index.</param>
-/// <param name="Text">Names the members.</param>
-internal sealed record SnapshotDoubt(ulong Index, string Text)
+/// <param name="Members">Names the members.</param>
+internal sealed record SnapshotDoubt(ulong Index, string Members)
 {
+    public string Text => $"the snapshot at index {Index} has data in {Members}, which this version lacks";
+
     /// <summary>Reads a snapshot that has just been restored.</summary>
     public static SnapshotDoubt? Find(
         SnapshotMetadata snapshot,
@@ -29,11 +31,6 @@ internal sealed record SnapshotDoubt(ulong Index, string Text)
             SessionTableImage.Read(input);
         }
 
-        return state.FindLostMembers(input, earlier) is [_, ..] lost
-            ? new(
-                snapshot.Id.Index,
-                $"the snapshot at index {snapshot.Id.Index} has data in {string.Join(", ", lost)}, which this version lacks"
-            )
-            : null;
+        return state.FindLostMembers(input, earlier) is [_, ..] lost ? new(snapshot.Id.Index, string.Join(", ", lost)) : null;
     }
 }

@@ -54,6 +54,9 @@ internal sealed class TypedChecksums
         };
     }
 
+    /// <inheritdoc cref="StateSummary"/>
+    public IEnumerable<string> Summarize() => StateSummary.Of(State, _stateType);
+
     /// <summary>The members of a snapshot whose data a restore drops.</summary>
     public string[] FindLostMembers(Stream snapshot, MemberChecksum? earlier)
     {

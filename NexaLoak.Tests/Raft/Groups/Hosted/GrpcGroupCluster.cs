@@ -84,9 +84,17 @@ internal sealed class GrpcGroupCluster : IAsyncDisposable
             .UseGrpcTransport()
             .UseGroups<Ballast>(sessions: true);
         WebApplication app = builder.Build();
-        app.MapRaft();
-        app.MapRaftProbes();
-        return app;
+        try
+        {
+            app.MapRaft();
+            app.MapRaftProbes();
+            return app;
+        }
+        catch
+        {
+            ((IDisposable)app).Dispose();
+            throw;
+        }
     }
 
     public async ValueTask DisposeAsync()

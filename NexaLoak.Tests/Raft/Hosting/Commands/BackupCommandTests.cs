@@ -1,0 +1,45 @@
+using NUnit.Framework;
+using static NexaLoak.Tests.Hosting.Commands.SampleNodes;
+
+namespace NexaLoak.Tests.Hosting.Commands;
+
+[Long]
+internal sealed class BackupCommandTests
+{
+    [Test]
+    public async Task A_backup_is_verified_without_a_node_and_a_bad_one_is_refused()
+    {
+        using var nodes = new SampleNodes("JobQueue", 1);
+        nodes.Start(1);
+        await nodes.CallAsync(1, "POST", "jobs?text=secret");
+        await nodes.CallAsync(1, "POST", "jobs?text=secret");
+        string file = await nodes.BackUpAsync(1);
+        string verify = $"--Raft:VerifyBackup={file}";
+
+        string report = (await nodes.RunAloneAsync("JobQueue", verify)).Require();
+        Assert.That(report, Does.StartWith($"{file} can be restored.").And.Contain("State.Last: 2\n").And.Contain("State.Jobs: 2 items"));
+        Assert.That(report, Does.Not.Contain("secret"));
+        Assert.That(Directory.Exists(nodes.PathOf("data")), Is.False);
+        Assert.That((await nodes.RunAsync(1, verify)).Require(), Is.EqualTo(report), "beside the running node");
+
+        AssertRefused(await nodes.RunAloneAsync("KeyValue", verify), "the state machine cannot read it");
+        AssertRefused(await nodes.RunAloneAsync("JobQueue", $"{verify}x"), "does not exist");
+        await File.WriteAllBytesAsync(file, (await File.ReadAllBytesAsync(file))[..^1]);
+        AssertRefused(await nodes.RunAloneAsync("JobQueue", verify), $"{file} can't be restored. The backup is cut off");
+    }
+
+    [Test]
+    public async Task A_durable_state_is_never_replaced()
+    {
+        using var nodes = new SampleNodes("SqliteJournal", 1);
+        nodes.Start(1);
+        await nodes.CallAsync(1, "POST", "lines", "first");
+        await nodes.StopAsync(1);
+        await File.WriteAllBytesAsync(nodes.PathOf("backup"), await BackupCheckTests.WriteAsync([], version: 1));
+
+        AssertRefused(await nodes.RunAsync(1, $"--Raft:VerifyBackup={nodes.PathOf("backup")}"), "has data on disk");
+
+        nodes.Start(1);
+        Assert.That(System.Text.Encoding.UTF8.GetString(await nodes.CallAsync(1, "GET", "lines")), Does.Contain("first"));
+    }
+}
