@@ -54,6 +54,11 @@ public sealed class StoppedNode(HostedNode node, IRaftStorage storage, IGroupSto
             lines.AddRange(last.Select(static group => $"  group {group.Key}: {Describe(group.Value)}"));
         }
 
+        if (identity?.IsHalted == true)
+        {
+            lines.Add("It has halted: its history was bootstrapped over lost data, and another node has the older one.");
+        }
+
         if (identity?.IsDiverged == true)
         {
             lines.Add("Its state has diverged from the majority's. Prefer another node for a recovery.");

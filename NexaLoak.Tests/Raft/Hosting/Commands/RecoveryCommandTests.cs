@@ -40,6 +40,33 @@ internal sealed class RecoveryCommandTests
         Assert.That((await nodes.RunAsync(2, recover, "--Raft:Inspect=true")).Require(), Does.Contain("members:    (1 2)\n"));
     }
 
+    [Test]
+    public async Task A_recovery_chooses_the_history_of_a_halted_cluster()
+    {
+        using var nodes = new SampleNodes("KeyValue", 3);
+        Array.ForEach([1, 2, 3], node => nodes.Start(node));
+        await nodes.CallAsync(3, "PUT", "kv/a?value=old");
+        await nodes.StopAsync(1, 2, 3);
+        Array.ForEach([1, 2], node => TempDirectory.Delete(nodes.PathOf($"{node}")));
+        Array.ForEach([1, 2], node => nodes.Start(node, "--Raft:WaitForAllFounders=false"));
+        await nodes.CallAsync(1, "PUT", "kv/a?value=new");
+        nodes.Start(3);
+        await Eventually.Holds(
+            () => nodes.OutputOf(1).Contains("another node has an older history", StringComparison.Ordinal),
+            "node 1 halts"
+        );
+        await nodes.StopAsync(1, 2, 3);
+
+        Assert.That((await nodes.RunAsync(3, "--Raft:Inspect=true")).Require(), Does.Not.Contain("It has halted"));
+        string inspection = (await nodes.RunAsync(1, "--Raft:Inspect=true")).Require();
+        Assert.That(inspection, Does.Contain("It has halted"));
+        (await nodes.RunAsync(1, RecoverySettingIn(inspection))).Require();
+
+        Array.ForEach([1, 3], node => nodes.Start(node));
+        await nodes.CallAsync(3, "GET", "raft/status");
+        Assert.That(Encoding.UTF8.GetString(await nodes.CallAsync(1, "GET", "kv/a")), Is.EqualTo("new"));
+    }
+
     /// <summary>This sample has sessions, and asks for its node before the host starts.</summary>
     [Test]
     public async Task A_service_with_sessions_is_recovered()
