@@ -29,6 +29,7 @@ public sealed partial class FeatureLayoutTests
         "Sealing",
         "State",
         "Up",
+        "Xray",
     ];
 
     private static IEnumerable<string> Features =>

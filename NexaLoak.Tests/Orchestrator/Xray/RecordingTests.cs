@@ -1,0 +1,86 @@
+using System.Runtime.Versioning;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
+using NexaLoak.Tests.Orchestrator.Up;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Xray;
+
+/// <summary>A changed engine config restarts engines at an upgrade, and a changed link cuts off users. So both are recorded.</summary>
+[Parallelizable(ParallelScope.All)]
+[UnsupportedOSPlatform("windows")]
+public sealed partial class RecordingTests
+{
+    private const string Paths = """
+        [
+          {},
+          { "serverName": "www.example.org", "fingerprint": "safari", "fragment": "100-200,10-20", "reserve": true, "title": "{user}" },
+          { "address": "proxy.example.org", "port": 8443 }
+        ]
+        """;
+
+    private static readonly RealityOptions Own = new("${site}", ["${domain}"], ["0123456789abcdef"], "/fedcba9876543210", null);
+
+    [Test]
+    public void The_example([Values("V2Ray", "Xray")] string engine) => Check($"example-{engine}", ExampleDocument.Text, engine);
+
+    [Test]
+    public void The_preset_tls([Values("V2Ray", "Xray")] string engine) => Check($"tls-{engine}", PresetTemplates.Tls([]), engine);
+
+    [TestCase("reality", "own", null, true)]
+    [TestCase("reality-without-reserves", "own", null, false)]
+    [TestCase("reality-third-party", "www.example.org", "allow", true)]
+    public void The_preset_reality(string name, string target, string? olderClients, bool hasReserves)
+    {
+        RealityOptions options = Own.WithTarget(target, []).WithOlderClients(olderClients) with { HasReserves = hasReserves };
+        Check(name, PresetTemplates.Reality([], options, 443));
+    }
+
+    [Test]
+    public void The_preset_reality_with_paths()
+    {
+        JsonNode config = JsonNode.Parse(PresetTemplates.Reality([], Own, 443))!;
+        config["inbounds"]![0]!["nexaloak"] = new JsonObject { ["paths"] = JsonNode.Parse(Paths) };
+        Check("reality-with-paths", config.ToJsonString());
+    }
+
+    [Test]
+    public void The_client_matrix([Values("V2Ray", "Xray")] string engine) =>
+        Check($"matrix-{engine}", MatrixNode.Template(engine.ToLowerInvariant()), engine);
+
+    [Test]
+    public async Task A_replaced_panel([Values(PanelSearch.Xui, PanelSearch.Marzban)] string kind)
+    {
+        using var panel = new SamplePanel(kind);
+
+        // The panel's certificate is new in each run.
+        Check($"panel-{kind}", Pem().Replace((await panel.ReadAsync()).Conversion.Config, "PEM"));
+    }
+
+    private static void Check(string name, string config, string engine = "Xray")
+    {
+        Recording recording = Recording.Of(config, Enum.Parse<EngineKind>(engine));
+        recording = recording with { Files = [("config.json", config), .. recording.Files] };
+        name = name.ToLowerInvariant();
+
+        // To see how a file has changed, compare this directory with that of a run before the change.
+        string output = Directory.CreateDirectory(Path.Combine(TestContext.CurrentContext.WorkDirectory, "recordings", name)).FullName;
+        Array.ForEach(recording.Files, file => File.WriteAllText(Path.Combine(output, file.Name), file.Text));
+
+        string stored = Path.Combine(Repository.Root, "NexaLoak.Tests", "Orchestrator", "Xray", "Recordings", $"{name}.txt");
+        if (Environment.GetEnvironmentVariable("RAFT_REWRITE_SURFACE") == "1")
+        {
+            File.WriteAllText(stored, recording.ToText());
+        }
+
+        Assert.That(recording.ToText().Split('\n'), Is.EqualTo(File.ReadAllText(stored).Split('\n')), $"The files are in {output}.");
+    }
+
+    [GeneratedRegex("-----BEGIN[^\"]*")]
+    private static partial Regex Pem();
+}
