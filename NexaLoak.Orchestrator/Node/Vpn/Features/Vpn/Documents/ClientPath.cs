@@ -111,7 +111,18 @@ internal sealed record ClientPath
             };
 
     /// <summary>Identifies the path by its inbound and its settings. Its position changes when another path is removed.</summary>
-    public string ToId() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{this with { Number = 0 }}")))[..IdLength];
+    public string ToId()
+    {
+        // Released IDs are hashes of this text. Append a new setting only if it is set, and change nothing else.
+        string fragment = Fragment is { } split
+            ? $"TlsFragment {{ Length = {split.Length}, Delay = {split.Delay}, Packets = {split.Packets}, IsTooSlow = {split.IsTooSlow} }}"
+            : "";
+        string text =
+            $"ClientPath {{ Inbound = {Inbound}, Number = 0, Address = {Address}, Port = {Port}, Security = {Security}, "
+            + $"ServerName = {ServerName}, Host = {Host}, Path = {Path}, Alpn = {Alpn}, Fingerprint = {Fingerprint}, "
+            + $"Fragment = {fragment}, Title = {Title}, IsReserve = {IsReserve}, HasEndpoint = {HasEndpoint} }}";
+        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))[..IdLength];
+    }
 
     /// <summary>The operator's title for a user's entry at a location; <c>null</c> for none.</summary>
     public string? TitleAt(string location, string user) =>
