@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Demo;
 using NexaLoak.Orchestrator.Demo.Networks;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Benchmarks.Servers;

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -38,9 +39,9 @@ internal static class InboundGroups
         }
 
         PanelUser[] everybody = [.. setup.UserInbounds.SelectMany(MembersOf).Distinct()];
-        JsonObject? largest = setup.UserInbounds.MaxBy(inbound => MembersOf(inbound).Count());
+        Inbound? largest = setup.UserInbounds.MaxBy(inbound => MembersOf(inbound).Count());
         Dictionary<string, string> groups = [];
-        foreach (JsonObject inbound in setup.UserInbounds)
+        foreach (Inbound inbound in setup.UserInbounds)
         {
             PanelUser[] own = [.. MembersOf(inbound)];
             if (own.Length == everybody.Length)
@@ -54,7 +55,7 @@ internal static class InboundGroups
             string group = GroupOf(inbound, isUsual ? "no-" : "");
             AddSeat(inbound, isUsual ? $"{FleetUser.Outside}{group}" : group, own);
             string who = isUsual ? $"new users, and all others outside the group {group}" : $"only the group {group}";
-            setup.Notes.Add($"The inbound {inbound["tag"]} has {own.Length} of {everybody.Length} users. In the fleet it accepts {who}.");
+            setup.Notes.Add($"The inbound {inbound.Tag} has {own.Length} of {everybody.Length} users. In the fleet it accepts {who}.");
             foreach (UserRecord user in (isUsual ? everybody.Except(own) : own).Select(user => user.Record))
             {
                 groups[user.Name] = $"{groups.GetValueOrDefault(user.Name, user.Groups)},{group}".TrimStart(',');
@@ -63,35 +64,35 @@ internal static class InboundGroups
 
         return groups;
 
-        IEnumerable<PanelUser> MembersOf(JsonObject inbound) => members[$"{inbound["tag"]}"];
+        IEnumerable<PanelUser> MembersOf(Inbound inbound) => members[inbound.Tag];
     }
 
     /// <summary>A sentence for each inbound that needs another group than when the fleet's config was made.</summary>
     public static IEnumerable<string> Changes(PanelSnapshot first, PanelSnapshot last) =>
         from inbound in last.Setup.UserInbounds
         let seat = PlaceholderOf(inbound)
-        where first.Setup.UserInbounds.Any(old => old.Text("tag") == inbound.Text("tag") && PlaceholderOf(old) != seat)
+        where first.Setup.UserInbounds.Any(old => old.Tag == inbound.Tag && PlaceholderOf(old) != seat)
         where seat != "${user}"
-        select $"The panel has meanwhile given the inbound {inbound["tag"]} to other users. To admit the same ones, write \"{seat}\" in "
+        select $"The panel has meanwhile given the inbound {inbound.Tag} to other users. To admit the same ones, write \"{seat}\" in "
             + "its client, with 'nexaloak vpn show --template' and 'nexaloak vpn set'.";
 
-    private static string PlaceholderOf(JsonObject inbound) =>
-        $"{inbound.Part("settings").Items("clients")[^1]?[UserSeat.KeyOf(CheckAccess.ProtocolOf(inbound))]}";
+    private static string PlaceholderOf(Inbound inbound) =>
+        $"{inbound.Json.Part("settings").Items("clients")[^1]?[UserSeat.KeyOf(inbound.Protocol)]}";
 
     private static string[] KeysOf(PanelUser user) =>
         user.Record.PanelToken is [not FleetUser.Signed, ..] token ? [user.Record.Id, token] : [user.Record.Id];
 
-    private static string GroupOf(JsonObject inbound, string prefix) =>
-        $"{prefix}{inbound["tag"]}".Replace(' ', '-').Replace('_', '-').ToLowerInvariant() is var name && FleetRules.IsName(name)
+    private static string GroupOf(Inbound inbound, string prefix) =>
+        $"{prefix}{inbound.Tag}".Replace(' ', '-').Replace('_', '-').ToLowerInvariant() is var name && FleetRules.IsName(name)
             ? name
             : $"{prefix}inbound-{(uint)ImportSetting.Hash(name):x8}";
 
-    private static void AddSeat(JsonObject inbound, string group, PanelUser[] users)
+    private static void AddSeat(Inbound inbound, string group, PanelUser[] users)
     {
-        string?[] flows = [.. users.SelectMany(user => user.Inbounds).Where(one => one.Tag == inbound.Text("tag")).Select(one => one.Flow)];
+        string?[] flows = [.. users.SelectMany(user => user.Inbounds).Where(one => one.Tag == inbound.Tag).Select(one => one.Flow)];
         bool hasVision = 2 * flows.Count(flow => PanelInbound.ToFlow(flow ?? "") == LinkSettings.Vision) > flows.Length;
-        bool carriesVision = InboundParser.AllowsVision(inbound) || inbound.Part("settings").Text("decryption") is not (null or "none");
+        bool carriesVision = inbound.AllowsVision || inbound.Settings.Text("decryption") is not (null or "none");
         JsonNode seat = PanelLinks.SeatFor(inbound, group).With("flow", hasVision && carriesVision ? LinkSettings.Vision : "");
-        inbound.Part("settings").Items("clients").Add(seat);
+        inbound.Json.Part("settings").Items("clients").Add(seat);
     }
 }

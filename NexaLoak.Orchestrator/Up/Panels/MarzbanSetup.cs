@@ -5,6 +5,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
@@ -29,13 +30,13 @@ internal static class MarzbanSetup
     }
 
     // Marzban has neither Hysteria2 nor Shadowsocks 2022, so such an inbound keeps the clients that its config lists.
-    private static IEnumerable<JsonObject> UserInbounds(JsonObject config, PanelWorkspace panel) =>
+    private static IEnumerable<Inbound> UserInbounds(JsonObject config, PanelWorkspace panel) =>
         config
-            .Items("inbounds")
-            .OfType<JsonObject>()
-            .Where(PanelSetup.IsSupported)
-            .Where(inbound => CheckAccess.ProtocolOf(inbound) != HysteriaInbounds.Protocol && Shadowsocks2022.CipherOf(inbound).Length == 0)
-            .Where(inbound => !panel.Variable("XRAY_EXCLUDE_INBOUND_TAGS").Split(' ').Contains(inbound.Text("tag")));
+            .Inbounds.Where(PanelSetup.IsSupported)
+            .Where(inbound => inbound.Protocol != HysteriaInbounds.Protocol && Shadowsocks2022.CipherOf(inbound).Length == 0)
+            .Where(inbound =>
+                !panel.Variable("XRAY_EXCLUDE_INBOUND_TAGS").Split(' ', StringSplitOptions.RemoveEmptyEntries).Contains(inbound.Tag)
+            );
 
     public static PanelSetup Read(PanelDatabase database, PanelWorkspace panel, JsonObject config)
     {

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Certificates;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Up.Preflight;
@@ -18,9 +18,9 @@ internal sealed class PanelCertificates(PanelSetup setup, PanelWorkspace panel, 
 
     public async Task ReplaceAsync(CancellationToken cancellationToken)
     {
-        foreach (JsonObject inbound in setup.Inbounds.Where(inbound => SecurityReader.SecurityOf(inbound) == "tls"))
+        foreach (Inbound inbound in setup.Inbounds.Where(inbound => inbound.IsTls))
         {
-            JsonObject tls = SecurityReader.SettingsOf(inbound);
+            JsonObject tls = inbound.SecuritySettings;
             var own = new JsonObject { ["certificateFile"] = Fleets, ["keyFile"] = Fleets };
             List<JsonNode> items = [own];
             foreach (JsonObject item in tls.Items("certificates").OfType<JsonObject>().Where(item => item.Text("keyFile") != Fleets))
@@ -28,7 +28,7 @@ internal sealed class PanelCertificates(PanelSetup setup, PanelWorkspace panel, 
                 string key = await ReadAsync(item, "key", cancellationToken);
                 if (CertificateChain.Parse(await ReadAsync(item, "certificate", cancellationToken), key) is not { } chain)
                 {
-                    string source = item.Text("certificateFile") ?? $"of the inbound {inbound["tag"]}";
+                    string source = item.Text("certificateFile") ?? $"of the inbound {inbound.Tag}";
                     obstacles.Add($"The certificate {source} or its key is missing or invalid. Correct that in the panel.");
                     continue;
                 }

@@ -5,7 +5,6 @@ using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
@@ -124,7 +123,7 @@ internal sealed record PanelConversion(string Config, string? FleetKey, string[]
     // Only the fleet's key can be rotated with one command. Any others are sealed with the config.
     private static string? UseFleetKey(PanelSetup setup)
     {
-        JsonObject[] all = [.. setup.UserInbounds.Select(RealityKey.SettingsOf).OfType<JsonObject>()];
+        JsonObject[] all = [.. setup.UserInbounds.Select(inbound => inbound.Reality).OfType<JsonObject>()];
         string? key = all.FirstOrDefault()?.Text("privateKey");
         foreach (JsonObject reality in all.Where(reality => reality.Text("privateKey") == key))
         {

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -24,7 +24,7 @@ internal static class PanelHosts
                 var matches =
                     from user in link is null ? [] : sample.OwnersOf(link)
                     from inbound in setup.UserInbounds
-                    let tag = inbound.Text("tag")!
+                    let tag = inbound.Tag
                     where user.Inbounds.Any(granted => granted.Tag == tag)
                     let score = Score(link!.Server, paths.Direct(tag), inbound)
                     where score >= 0
@@ -87,7 +87,7 @@ internal static class PanelHosts
     }
 
     /// <returns>How well a link fits an inbound; negative if it cannot lead there.</returns>
-    private static int Score(ClientServer link, ClientServer? own, JsonObject inbound)
+    private static int Score(ClientServer link, ClientServer? own, Inbound inbound)
     {
         if (
             own is null
@@ -97,7 +97,7 @@ internal static class PanelHosts
             return -1;
         }
 
-        string port = $"{inbound["port"]}";
+        string port = $"{inbound.FixedPort}";
         bool[] evidence =
         [
             $"{link.Port}" == port,

@@ -23,7 +23,7 @@ internal sealed class PanelPaths
     {
         (_setup, _root) = (setup, setup.Config.DeepClone().AsObject());
         InboundAliases.Resolve(_root);
-        _parser = new InboundParser(_root, OldLinkCheck.AnyHost, domain, ServerEngine.LatestXray);
+        _parser = new InboundParser(OldLinkCheck.AnyHost, domain, ServerEngine.LatestXray);
     }
 
     /// <summary>An inbound's own settings, without an address or a port; <c>null</c> if the fleet cannot write its links.</summary>
@@ -31,8 +31,8 @@ internal sealed class PanelPaths
     {
         try
         {
-            JsonObject inbound = Find(_root, tag);
-            return _parser.Route(inbound, InboundParser.SeatsOf(inbound).First(), id: "").Server;
+            Inbound inbound = Find(_root, tag);
+            return _parser.Route(inbound, inbound.Seats.First(), id: "").Server;
         }
         catch (Exception error) when (error is NotSupportedException or OperatorException)
         {
@@ -66,18 +66,18 @@ internal sealed class PanelPaths
 
             foreach (JsonObject root in paths.Count == 0 ? [] : (JsonObject[])[_root, _setup.Config])
             {
-                Find(root, inbound.Key).Part(FleetOptions.Key)[ClientPath.Key] = new JsonArray([.. paths.Select(path => path.DeepClone())]);
+                Find(root, inbound.Key).Json.Part(FleetOptions.Key)[ClientPath.Key] = new JsonArray([
+                    .. paths.Select(path => path.DeepClone()),
+                ]);
             }
         }
 
         return [.. kept];
     }
 
-    private static JsonObject Find(JsonObject root, string tag) =>
-        root.Items("inbounds").OfType<JsonObject>().First(inbound => inbound.Text("tag") == tag);
+    private static Inbound Find(JsonObject root, string tag) => root.Inbounds.First(inbound => inbound.Tag == tag);
 
-    private bool IsFallback(string tag) =>
-        _setup.Inbounds.SelectMany(Fallbacks.Of).Any(fallback => Fallbacks.LeadsTo(fallback["dest"], Find(_root, tag)));
+    private bool IsFallback(string tag) => Find(_root, tag).Fronts.Any(front => !front.IsReality);
 
     private JsonObject? Describe(PanelHost host)
     {
@@ -136,7 +136,7 @@ internal sealed class PanelPaths
             return null;
         }
 
-        JsonObject inbound = Find(_root, tag);
-        return _parser.ForApp(inbound, InboundParser.SeatsOf(inbound).First(), id: "", ClientPath.Of(trial)[0]).Server;
+        Inbound inbound = Find(_root, tag);
+        return _parser.ForApp(inbound, inbound.Seats.First(), id: "", ClientPath.Of(new Inbound(trial))[0]).Server;
     }
 }

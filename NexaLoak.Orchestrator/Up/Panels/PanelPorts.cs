@@ -3,8 +3,6 @@ using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Up.Preflight;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -26,12 +24,12 @@ internal static class PanelPorts
             int port = old.IsSocket ? FreePort(Enumerable.Range(old.Port, 1_000)) : old.Port;
             string listen =
                 old.IsSocket ? "127.0.0.1"
-                : ServerSettings.IsLocal(old.Listen) ? old.Listen
+                : old.IsLocal ? old.Listen
                 : "";
             JsonObject inbound = SiteInbound("panel-subscriptions", port, old.IsTls ? old.Certificate : null, old.Key);
-            setup.Config.Items("inbounds").Add((JsonNode)inbound.With("listen", listen));
+            setup.Config.AddInbound(inbound.With("listen", listen));
             setup.Subscription = old with { Port = port };
-            if (ServerSettings.IsLocal(old.Listen))
+            if (old.IsLocal)
             {
                 setup.Notes.Add($"For old subscription URLs, each new server needs your reverse proxy, leading to {listen}, port {port}.");
             }
@@ -40,7 +38,7 @@ internal static class PanelPorts
         if (!WebPort.In(setup.Config, vpnPort: 0, address: "").Any(port => port is { IsPublic: true, IsTls: true, HasSubscriptions: true }))
         {
             int port = FreePort(HttpsPorts.Concat(Enumerable.Range(8444, 1_000)));
-            setup.Config.Items("inbounds").Add((JsonNode)SiteInbound("subscriptions", port, "${tls}", "${tls}"));
+            setup.Config.AddInbound(SiteInbound("subscriptions", port, "${tls}", "${tls}"));
             setup.Notes.Add($"New subscription URLs use TCP port {port}. Open it if the hosting company has a firewall.");
         }
 
@@ -52,17 +50,13 @@ internal static class PanelPorts
     public static int[] Candidates(PanelSetup setup) =>
         [
             .. setup
-                .Inbounds.Where(inbound =>
-                    !ServerSettings.IsLocal(inbound.Text("listen")) && PublicPorts.NetworksOf(inbound).Contains("tcp")
-                )
+                .Inbounds.Where(inbound => !inbound.Listener.IsLocal && inbound.Networks.Contains("tcp"))
                 .OrderByDescending(inbound =>
-                    (setup.UserInbounds.Contains(inbound), PortOf(inbound) == FleetPorts.Vpn, PageFallback.CanHave(inbound))
+                    (setup.UserInbounds.Contains(inbound), inbound.FixedPort == FleetPorts.Vpn, inbound.CanFallBack)
                 )
-                .Select(PortOf)
-                .Where(port => port > 0),
+                .Select(inbound => inbound.FixedPort)
+                .OfType<int>(),
         ];
-
-    private static int PortOf(JsonObject inbound) => PortRange.Parse("tcp", $"{inbound["port"]}").FirstOrDefault()?.First ?? 0;
 
     private static JsonObject SiteInbound(string tag, int port, string? certificate, string key)
     {
@@ -73,7 +67,11 @@ internal static class PanelPorts
         if (certificate is not null)
         {
             JsonNode files = new JsonObject { ["certificateFile"] = certificate, ["keyFile"] = key };
-            inbound.Part("streamSettings").With("security", "tls").Part("tlsSettings").Items("certificates").Add(files);
+            inbound["streamSettings"] = new JsonObject
+            {
+                ["security"] = "tls",
+                ["tlsSettings"] = new JsonObject { ["certificates"] = new JsonArray(files) },
+            };
         }
 
         return inbound;

@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -110,7 +109,7 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
     // One customer of each inbound comes first, so that the limit leaves out no inbound.
     private static PanelUser[] Choose(PanelSnapshot snapshot, long nowUnixMs)
     {
-        HashSet<string?> uncovered = [.. snapshot.Setup.UserInbounds.Select(inbound => inbound.Text("tag"))];
+        HashSet<string?> uncovered = [.. snapshot.Setup.UserInbounds.Select(inbound => inbound.Tag)];
         PanelUser[] kinds =
         [
             .. snapshot

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
@@ -92,7 +93,7 @@ internal sealed class PanelReview
     {
         var check = new OldLinkCheck(access);
         IEnumerable<OfferedLink[]> firstPaths = offer.Paths.Where(links => links[0].Number == 1);
-        foreach ((OfferedLink[] offered, JsonObject inbound) in firstPaths.Zip(_snapshot.Setup.UserInbounds))
+        foreach ((OfferedLink[] offered, Inbound inbound) in firstPaths.Zip(_snapshot.Setup.UserInbounds))
         {
             if (offered[0] is not { Server: { } server, Inbound: var name })
             {
@@ -100,7 +101,7 @@ internal sealed class PanelReview
                 continue;
             }
 
-            if (!_snapshot.Users.Any(user => user.Inbounds.Any(granted => granted.Tag == inbound.Text("tag"))))
+            if (!_snapshot.Users.Any(user => user.Inbounds.Any(granted => granted.Tag == inbound.Tag)))
             {
                 continue;
             }
@@ -121,7 +122,7 @@ internal sealed class PanelReview
             IEnumerable<ClientServer> links =
                 from tester in testers
                 from granted in tester.User.Inbounds
-                where granted.Tag == inbound.Text("tag")
+                where granted.Tag == inbound.Tag
                 let link = _snapshot.Links.Of(granted)
                 where link is not null && check.WhyRejected(PanelLinks.WithoutUser(link), tester.Owner) is null
                 select link with

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -11,7 +12,7 @@ namespace NexaLoak.Orchestrator.Up.Panels;
 internal sealed record PanelSetup(JsonObject Config, string AssetFolder)
 {
     /// <summary>The inbounds to which the panel adds its users, and on which the fleet can serve them.</summary>
-    public List<JsonObject> UserInbounds { get; } = [];
+    public List<Inbound> UserInbounds { get; } = [];
 
     /// <summary>The users' names in the fleet, by their names in the panel's engine, where the two differ.</summary>
     public Dictionary<string, string> Names { get; } = [];
@@ -25,13 +26,12 @@ internal sealed record PanelSetup(JsonObject Config, string AssetFolder)
     /// <summary>What works differently in the fleet.</summary>
     public List<string> Notes { get; } = [];
 
-    public IEnumerable<JsonObject> Inbounds => Config.Items("inbounds").OfType<JsonObject>();
+    public IEnumerable<Inbound> Inbounds => Config.Inbounds;
 
     /// <summary>The files of the Unix sockets on which inbounds listen.</summary>
-    public IEnumerable<string> Sockets =>
-        Inbounds.Select(inbound => $"{inbound["listen"]}".Split(',')[0]).Where(listen => listen.StartsWith('/'));
+    public IEnumerable<string> Sockets => Inbounds.Select(inbound => inbound.Listener.Text).Where(listen => listen.StartsWith('/'));
 
     /// <summary>Whether the fleet can serve its users on an inbound.</summary>
-    public static bool IsSupported(JsonObject inbound) =>
+    public static bool IsSupported(Inbound inbound) =>
         LinkRules.WhyNoAccount(inbound, PanelLinks.SeatFor(inbound), ServerEngine.LatestXray) is null;
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 
@@ -23,12 +24,11 @@ internal sealed record PanelSubscription(string Listen, int Port, string Certifi
     /// <summary>The paths at which it serves one format to every app.</summary>
     public (string Path, SubscriptionForm Form)[] FixedPaths { get; init; } = [];
 
+    /// <summary>Whether only its own server can connect.</summary>
+    public bool IsLocal => Listener.Parse(Listen).IsLocal;
+
     /// <summary>Where its own server reaches it: the socket's path, or an address and a port.</summary>
-    public string Place =>
-        IsSocket ? Listen
-        : IPAddress.TryParse(Listen, out IPAddress? address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
-            ? $"{new IPEndPoint(address, Port)}"
-        : $"{new IPEndPoint(IPAddress.Loopback, Port)}";
+    public string Place => IsSocket ? Listen : $"{new IPEndPoint(Listener.Parse(Listen).OwnAddress ?? IPAddress.Loopback, Port)}";
 
     /// <summary>The host name of a URL that the operator has set; empty for none.</summary>
     public static string HostOf(string url) =>
@@ -41,6 +41,6 @@ internal sealed record PanelSubscription(string Listen, int Port, string Certifi
     /// <summary>The same as customers have it; <c>null</c> if only the operator's reverse proxy knows it.</summary>
     public string? PublicPrefix(string domain) =>
         HostOf(Url).Length > 0 ? $"{Url.Replace('*', 'a').TrimEnd('/')}/"
-        : ServerSettings.IsLocal(Listen) ? null
+        : IsLocal ? null
         : Prefix(domain);
 }

@@ -1,8 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -12,15 +11,12 @@ internal static partial class ServerSettings
 {
     private static readonly string[] PanelParts = ["api", "stats", "metrics", "log", "geodata", "env"];
 
-    /// <summary>Whether only this machine can connect to a listener.</summary>
-    public static bool IsLocal(string? listen) => listen is ['/' or '@', ..] or ['1', '2', '7', '.', ..] or "::1" or "localhost";
-
     /// <param name="setup">The panel's setup, which is changed in place.</param>
     /// <param name="users">The names of its users.</param>
     public static void Adapt(PanelSetup setup, IEnumerable<string> users)
     {
         RemovePanelApi(setup.Config);
-        foreach (JsonObject inbound in setup.Inbounds)
+        foreach (Inbound inbound in setup.Inbounds)
         {
             AdaptInbound(setup, inbound);
         }
@@ -65,7 +61,7 @@ internal static partial class ServerSettings
         JsonArray rules = root.Part("routing").Items("rules");
         foreach (JsonObject rule in rules.OfType<JsonObject>().Where(rule => tags.Contains(rule.Text("outboundTag"))).ToArray())
         {
-            root.Items("inbounds").RemoveAll(inbound => rule.List("inboundTag")?.Contains($"{inbound?["tag"]}") == true);
+            root.RemoveInbounds(inbound => rule.List("inboundTag")?.Contains(inbound.Tag) == true);
             rules.Remove(rule);
         }
 
@@ -75,35 +71,34 @@ internal static partial class ServerSettings
         }
     }
 
-    private static void AdaptInbound(PanelSetup setup, JsonObject inbound)
+    private static void AdaptInbound(PanelSetup setup, Inbound inbound)
     {
         // An inbound that authenticates nobody may rely on its address.
-        if (setup.UserInbounds.Contains(inbound) && !IsLocal(inbound.Text("listen")))
+        if (setup.UserInbounds.Contains(inbound) && !inbound.Listener.IsLocal)
         {
-            inbound.Remove("listen");
+            inbound.Json.Remove("listen");
         }
 
         // By default the fleet's Xray refuses older apps, sing-box and Clash, which the panel's may have served.
-        if (RealityKey.SettingsOf(inbound) is { } reality && string.IsNullOrEmpty(reality.Text("minClientVer")))
+        if (inbound.Reality is { } reality && string.IsNullOrEmpty(reality.Text("minClientVer")))
         {
             reality["minClientVer"] = "1.0.0";
         }
 
         if (
-            RealityTarget.Of(inbound) is { } target
-            && (IsLocal(target.Split(':')[0]) || target.All(char.IsAsciiDigit))
-            && RealityTarget.InboundOf(setup.Config, inbound) is null
-            && target.Split(':')[^1] != $"{setup.Subscription?.Port}"
+            inbound is { HasThirdPartyTarget: true, Target: { } target }
+            && new Destination(target) is { Host: { IsLocal: true } or { IsAny: true } } destination
+            && destination.Port != setup.Subscription?.Port
         )
         {
-            setup.Notes.Add($"The inbound {inbound["tag"]} needs the site at {target}, which other servers lack. Change it to ${{site}}.");
+            setup.Notes.Add($"The inbound {inbound.Tag} needs the site at {target}, which other servers lack. Change it to ${{site}}.");
         }
     }
 
     private static void AdaptOutbound(PanelSetup setup, JsonObject outbound)
     {
         // The fleet's engine may not create network interfaces.
-        if (CheckAccess.ProtocolOf(outbound) == "wireguard")
+        if (XrayConfig.ProtocolOf(outbound) == "wireguard")
         {
             outbound.Part("settings")["noKernelTun"] = true;
         }

@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Up.Preflight;
 
@@ -85,15 +86,15 @@ internal static class XuiSetup
             return;
         }
 
-        JsonObject inbound = XuiInbounds.Read(row, database);
+        var inbound = new Inbound(XuiInbounds.Read(row, database));
         if (PanelSetup.IsSupported(inbound) && !HasOneKey(inbound, row, database))
         {
             setup.UserInbounds.Add(inbound);
         }
         else
         {
-            inbound = XuiInbounds.Read(row, database, withClients: true);
-            if (inbound["settings"]?["clients"] is JsonArray clients)
+            inbound = new Inbound(XuiInbounds.Read(row, database, withClients: true));
+            if (inbound.Settings["clients"] is JsonArray clients)
             {
                 clients.RemoveAll(client =>
                     $"{client?["enable"]}" == "false"
@@ -104,23 +105,23 @@ internal static class XuiSetup
             }
         }
 
-        setup.Config.Items("inbounds").Add((JsonNode)inbound);
+        setup.Config.AddInbound(inbound.Json);
     }
 
     // Old versions give all users of Shadowsocks 2022 the inbound's own key, which stops working once it has a client.
-    private static bool HasOneKey(JsonObject inbound, JsonElement row, PanelDatabase database) =>
+    private static bool HasOneKey(Inbound inbound, JsonElement row, PanelDatabase database) =>
         Shadowsocks2022.CipherOf(inbound).Length > 0 && XuiInbounds.Read(row, database, withClients: true)["settings"]?["clients"] is null;
 
     // The panel stores the peers of WireGuard as clients, with their private keys, and Xray reads only peers.
-    private static void MoveClientsToPeers(JsonObject inbound, JsonArray clients)
+    private static void MoveClientsToPeers(Inbound inbound, JsonArray clients)
     {
-        if (CheckAccess.ProtocolOf(inbound) == "wireguard")
+        if (inbound.Protocol == "wireguard")
         {
             IEnumerable<JsonNode> peers = clients
                 .OfType<JsonObject>()
                 .Select(client => PeerFields.Aggregate(new JsonObject(), (peer, field) => peer.With(field, client[field]?.DeepClone())));
-            inbound.Part("settings")["peers"] = new JsonArray([.. peers]);
-            inbound.Part("settings").Remove("clients");
+            inbound.Settings["peers"] = new JsonArray([.. peers]);
+            inbound.Settings.Remove("clients");
         }
     }
 

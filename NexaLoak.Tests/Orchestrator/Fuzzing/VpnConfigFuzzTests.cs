@@ -111,8 +111,8 @@ public sealed class VpnConfigFuzzTests
 
     [TestCase("example.com")]
     [TestCase("example.com:99999")]
-    [TestCase(":80")]
-    public void A_malformed_fallback_has_no_endpoint(string dest) => Assert.That(new Decoy("443", dest, 0).EndPoint, Is.Null);
+    [TestCase(":")]
+    public void A_malformed_fallback_has_no_endpoint(string dest) => Assert.That(new Decoy([], dest, 0).EndPoint, Is.Null);
 
     // The client matrix has an inbound of every kind. Small configs are faster, and each mutation matters more.
     private static IEnumerable<string> SingleInbounds() =>

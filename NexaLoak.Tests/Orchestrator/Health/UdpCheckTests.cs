@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Vpn.Certificates;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Tests.Orchestrator.Users;
@@ -40,7 +41,7 @@ public sealed class UdpCheckTests
         EndToEndCheck check = engine.Check(engine.Target());
         await PassesAsync();
 
-        string file = CertificateItems.Of(inbound)[0].Text("certificateFile")!;
+        string file = CertificateItems.Of(new Inbound(inbound))[0].Text("certificateFile")!;
         await File.WriteAllTextAsync(file, SelfSigned.Pem(SiteCertificate.Domain));
 
         await PassesAsync();

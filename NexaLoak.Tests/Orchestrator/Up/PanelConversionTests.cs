@@ -110,7 +110,7 @@ public sealed class PanelConversionTests
 
         Assert.That(UnmanagedInbound.In(snapshot.Setup.Config), Has.Length.EqualTo(1));
         Assert.That(
-            snapshot.Setup.Inbounds.Single(one => $"{one["port"]}" == "8443").ToJsonString(ReadableJson.Options),
+            snapshot.Setup.Inbounds.Single(one => one.HasPort(8443)).Json.ToJsonString(ReadableJson.Options),
             Does.Contain(kept).And.Not.Contain("PRIVATE")
         );
     }

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NUnit.Framework;
@@ -28,7 +29,7 @@ public sealed class InboundLimitsTests
     [TestCase("Xray", Local, "", "devices")]
     [TestCase("Xray", Local, "'rawSettings': { 'acceptProxyProtocol': true }", "disconnect")]
     [TestCase("Xray", "'listen': '@inner', ", "'network': 'ws'", All)]
-    [TestCase("Xray", "", "'network': 'xhttp', 'tlsSettings': { 'alpn': ['h3'] }", "devices")]
+    [TestCase("Xray", "", "'network': 'xhttp', 'security': 'tls', 'tlsSettings': { 'alpn': ['h3'] }", "devices")]
     [TestCase("V2Ray", "", "'network': 'mkcp'", "devices")]
     public void The_transport_and_a_proxy_decide(string engine, string fields, string stream, string failing) =>
         Assert.That(Failing(Document(fields, stream), Enum.Parse<EngineKind>(engine)), Is.EqualTo(failing));
@@ -67,9 +68,9 @@ public sealed class InboundLimitsTests
 
         FallbackAddresses.Pass(document, ["in"], EngineKind.Xray);
 
-        InboundPath path = InboundPath.In(document)[0];
-        Assert.That(path.Fallbacks.Single().Fallback.ContainsKey("xver"), Is.EqualTo(passes));
-        Assert.That(InboundPath.AcceptsProxyProtocol(path.Inbound) == true, Is.EqualTo(passes));
+        Inbound inbound = document.Inbounds.First();
+        Assert.That(inbound.Fronts.Single().Settings.ContainsKey("xver"), Is.EqualTo(passes));
+        Assert.That(inbound.AcceptsProxyProtocol == true, Is.EqualTo(passes));
     }
 
     [Test]
@@ -78,7 +79,7 @@ public sealed class InboundLimitsTests
         JsonObject document = WithFront(Document(Local, ""));
         GateFallback.Add(document, ["front"], "/run/gate.sock");
 
-        Assert.That(InboundPath.In(document)[0].Listeners.Single()["tag"]!.ToString(), Is.EqualTo("front"));
+        Assert.That(document.Inbounds.First().Outermost.Single().Tag, Is.EqualTo("front"));
     }
 
     private static JsonObject Parse(string text) => JsonNode.Parse(text.Replace('\'', '"'))!.AsObject();
@@ -109,7 +110,7 @@ public sealed class InboundLimitsTests
 
     private static string Failing(JsonObject document, EngineKind engine = EngineKind.Xray, VpnRun run = VpnRun.Child)
     {
-        InboundLimits limits = InboundLimits.Of(document, document["inbounds"]![0]!.AsObject(), engine, run);
+        InboundLimits limits = InboundLimits.Of(document.Inbounds.First(), "203.0.113.1", engine, run);
         string?[] reasons = [limits.Quota, limits.Devices, limits.Disconnect];
         return string.Join(' ', All.Split(' ').Where((_, index) => reasons[index] is not null));
     }

@@ -145,7 +145,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
         await _host.ConfigureAsync(configurator.Merge(document, configurator.Inside(fleet), fleet), CancellationToken.None);
         await RestartAsync();
         _filled = configurator.Fill(document, fleet);
-        return InboundLimits.Of(_filled, _filled["inbounds"]!.AsArray()[^1]!.AsObject(), _settings.Engine, VpnRun.Child);
+        return InboundLimits.Of(_filled.Inbounds.Last(), Address, _settings.Engine, VpnRun.Child);
     }
 
     /// <summary>Starts the engine again, and waits for its API.</summary>

@@ -12,7 +12,7 @@ public sealed class InboundPortsTests
     [TestCase("8443", true)]
     [TestCase("null", true)]
     [TestCase("""443, "streamSettings": { "network": "kcp" }""", true)]
-    [TestCase("""443, "streamSettings": { "network": "xhttp", "tlsSettings": { "alpn": ["h3"] } }""", true)]
+    [TestCase("""443, "streamSettings": { "network": "xhttp", "security": "tls", "tlsSettings": { "alpn": ["h3"] } }""", true)]
     public void It_appears_when_no_inbound_has_the_port(string port, bool warns)
     {
         JsonObject root = JsonNode.Parse($$"""{ "inbounds": [{ "port": 1 }, { "port": {{port}} }] }""")!.AsObject();

@@ -10,7 +10,11 @@ public sealed class PublicPortsTests
     [TestCase("vless", """ "port": "${port}", "listen": "${address}" """, "tcp 443")]
     [TestCase("vmess", """ "port": "8443,1000-2000" """, "tcp 1000-2000;tcp 8443")]
     [TestCase("vmess", """ "port": 53, "streamSettings": { "network": "kcp" } """, "udp 53")]
-    [TestCase("vless", """ "port": 443, "streamSettings": { "method": "xhttp", "tlsSettings": { "alpn": ["h3"] } } """, "udp 443")]
+    [TestCase(
+        "vless",
+        """ "port": 443, "streamSettings": { "method": "xhttp", "security": "tls", "tlsSettings": { "alpn": ["h3"] } } """,
+        "udp 443"
+    )]
     [TestCase("shadowsocks", """ "port": 8388, "settings": { "network": "tcp,udp" } """, "tcp 8388;udp 8388")]
     [TestCase("vless", """ "port": 8080, "listen": "127.0.0.1" """, "")]
     [TestCase("vless", """ "port": 8080, "listen": "${folder}/inner.sock" """, "")]

@@ -19,7 +19,7 @@ public sealed class PathIdTests
     public void A_path_keeps_its_released_ID_in_any_position(string settings, string id)
     {
         string config = $$"""{ "inbounds": [{ "tag": "vision", "nexaloak": { "paths": [{ {{settings}} }, { {{settings}} }] } }] }""";
-        ClientPath[] paths = ClientPath.Of(OperatorDocument.Parse(config, "test").ToJson()["inbounds"]![0]!.AsObject());
+        ClientPath[] paths = ClientPath.Of(OperatorDocument.Parse(config, "test").ToJson().Inbounds.Single());
 
         Assert.That(paths.Select(path => path.ToId()), Is.EqualTo([id, id]));
     }

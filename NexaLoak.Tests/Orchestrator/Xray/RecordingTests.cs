@@ -2,6 +2,7 @@ using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
@@ -52,6 +53,21 @@ public sealed partial class RecordingTests
     [Test]
     public void The_client_matrix([Values("V2Ray", "Xray")] string engine) =>
         Check($"matrix-{engine}", MatrixNode.Template(engine.ToLowerInvariant()), engine);
+
+    // Earlier builds took the matrix's REALITY target at 127.0.0.2 for public, and passed no client addresses to it.
+    [Test]
+    public void An_upgrade_keeps_the_released_config_of_a_running_engine()
+    {
+        string config = MatrixNode.Template("xray");
+        JsonObject released = UserLists.Read(Recording.Of(config, EngineKind.Xray).Files[0].Text);
+        Inbound target = released.Inbounds.Single(inbound => inbound.Tag == "reality-target");
+        target.Stream.Remove("sockopt");
+        target.Fronts.ToList().ForEach(front => front.Settings.Remove("xver"));
+
+        Recording upgraded = Recording.Of(config, EngineKind.Xray, running: UserLists.Write(released, []));
+
+        Assert.That(upgraded.ToText(), Does.Contain("file engine.json a987353a2cb1af83"));
+    }
 
     [Test]
     public async Task A_replaced_panel([Values(PanelSearch.Xui, PanelSearch.Marzban)] string kind)

@@ -82,7 +82,7 @@ internal static class DrawnOperations
     // The operator reads the list of the stable config, while a later one may be rolled out.
     private static JsonObject? RemovePath(FleetData fleet, OperatorInput input) =>
         JsonNode.Parse(fleet.Vpn.Text is [_, ..] text ? text : "{}")!["inbounds"] is JsonArray and [JsonObject first, ..]
-            ? new() { ["id"] = input.Type([.. ClientPath.Of(first).Select(path => path.ToId())]) }
+            ? new() { ["id"] = input.Type([.. ClientPath.Of(new Inbound(first)).Select(path => path.ToId())]) }
             : null;
 
     private static JsonObject EditGroups(FleetData fleet, OperatorInput input) =>

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
@@ -10,18 +11,18 @@ namespace NexaLoak.Orchestrator.Compatibility.Marzban;
 internal sealed record MarzbanInbound(string Tag, string Protocol, string Network, string Security, JsonNode? Port, string[] Groups)
 {
     public static IEnumerable<MarzbanInbound> In(JsonObject config) =>
-        from entry in config.Items("inbounds").OfType<JsonObject>().Index()
-        let groups = InboundParser.SeatsOf(entry.Item).Select(client => UserSeat.GroupOf(client)!).ToArray()
+        from entry in config.Inbounds.Index()
+        let groups = entry.Item.Seats.Select(client => UserSeat.GroupOf(client)!).ToArray()
 
         // Marzban has no Hysteria2, and its client libraries refuse a protocol that they do not know.
-        where groups.Length > 0 && !HysteriaInbounds.IsForUsers(entry.Item)
-        let stream = entry.Item["streamSettings"] as JsonObject
+        where groups.Length > 0 && !HysteriaInbounds.IsForUsers(entry.Item.Json)
         select new MarzbanInbound(
-            entry.Item.Text("tag") ?? $"inbound-{entry.Index + 1}",
-            entry.Item.Text("protocol")?.ToLowerInvariant() ?? "",
-            stream?.Text("network") ?? "tcp",
-            stream?.Text("security") ?? "none",
-            entry.Item["port"],
+            entry.Item.Tag.NullIfEmpty() ?? $"inbound-{entry.Index + 1}",
+            entry.Item.Protocol,
+            // Marzban repeats the config's spelling of the transport and the port.
+            entry.Item.Stream.Text("network") ?? "tcp",
+            entry.Item.Security,
+            entry.Item.Json["port"],
             groups
         );
 

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
@@ -34,6 +33,5 @@ internal sealed class ProbeBudget : IProbeBudget
         }
     }
 
-    private static bool HasThirdPartyTarget(JsonObject root) =>
-        root.Items("inbounds").OfType<JsonObject>().Any(inbound => RealityTarget.IsThirdParty(root, inbound));
+    private static bool HasThirdPartyTarget(JsonObject root) => root.Inbounds.Any(inbound => inbound.HasThirdPartyTarget);
 }

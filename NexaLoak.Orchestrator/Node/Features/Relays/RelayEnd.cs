@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Relays;
@@ -127,7 +128,7 @@ internal sealed partial class RelayEnd(
         (IReadOnlyList<string> command, bool isXray) = await engine.FindAsync(ConfigFile, cancellationToken);
         RelayKeys keys = RelayKeys.Of(relay, isXray);
         JsonObject root = isEntry ? RelayConfiguration.OfEntry(relay, keys, isXray) : RelayConfiguration.OfExit(relay, keys, isXray);
-        root.Items("inbounds").Add((JsonNode)CheckAccess.LivenessInbound(_probeSocket));
+        root.AddInbound(CheckAccess.LivenessInbound(_probeSocket));
         return (command, root.ToJsonString());
     }
 

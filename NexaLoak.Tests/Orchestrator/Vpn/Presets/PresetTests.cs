@@ -99,7 +99,7 @@ public sealed class PresetTests
 
         Assert.That(WithReserves(Parse(added)), Is.EqualTo(added));
         Assert.That(
-            inbounds.Where(inbound => !FleetOptions.IsReserve(inbound!.AsObject())).Select(inbound => inbound!.ToJsonString()),
+            inbounds.Where(inbound => !new Inbound(inbound!.AsObject()).IsReserve).Select(inbound => inbound!.ToJsonString()),
             Is.EqualTo(before["inbounds"]!.AsArray().Select(inbound => inbound!.ToJsonString()))
         );
 

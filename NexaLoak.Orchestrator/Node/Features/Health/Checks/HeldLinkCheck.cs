@@ -4,8 +4,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Certificates;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Processes;
 
@@ -95,9 +94,8 @@ internal sealed class HeldLinkCheck(
         };
 
     private IEnumerable<JsonObject> CertificatesAtUdpPort(int port) =>
-        from inbound in CheckAccess.UserInbounds(configuration.Read()?.Root ?? [])
-        where PublicPorts.NetworksOf(inbound).Contains("udp")
-        where PortRange.Parse("udp", $"{inbound["port"]}").Any(range => range.First <= port && port <= range.Last)
+        from inbound in configuration.Read()?.Root.UserInbounds ?? []
+        where inbound.HasPort(port, "udp")
         from item in CertificateItems.Of(inbound)
         select item;
 

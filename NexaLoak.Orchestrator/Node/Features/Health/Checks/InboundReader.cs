@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Certificates;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
@@ -20,8 +21,6 @@ internal static class InboundReader
 
     public const string PlaintextRefusal = "Xray does not connect to a public address without TLS";
 
-    private const int MaxNameLength = 64;
-
     private static readonly string[] ServerOnlyKeys = ["sockopt", "tlsSettings", "realitySettings", "security"];
 
     /// <summary>The inbounds that can be checked, and a result for each of the others.</summary>
@@ -36,22 +35,22 @@ internal static class InboundReader
         bool isXray
     )
     {
-        JsonObject[] all = [.. CheckAccess.UserInbounds(root)];
-        var parser = new InboundParser(root, address: "", domain, ServerEngine.Of(isXray ? EngineKind.Xray : EngineKind.V2Ray, name: ""));
+        Inbound[] all = [.. root.UserInbounds];
+        var parser = new InboundParser(address: "", domain, ServerEngine.Of(isXray ? EngineKind.Xray : EngineKind.V2Ray, name: ""));
         (List<CheckedInbound> inbounds, List<CheckResult> skipped) = ([], []);
 
         // Where every inbound is a reserve, none has another to fall back on.
         bool hasPrimary = !all.All(CheckAccess.IsReserve);
-        foreach (JsonObject inbound in all.Take(MaxInbounds))
+        foreach (Inbound inbound in all.Take(MaxInbounds))
         {
             try
             {
-                CheckedInbound described = Describe(root, inbound, RouteTo(parser, inbound, user), isXray);
+                CheckedInbound described = Describe(inbound, RouteTo(parser, inbound, user), isXray);
                 inbounds.Add(described with { IsReserve = hasPrimary && CheckAccess.IsReserve(inbound) });
             }
             catch (Exception error) when (error is NotSupportedException or OperatorException)
             {
-                skipped.Add(new CheckResult(NameOf(inbound), "", CheckStage.Unchecked, error.Message));
+                skipped.Add(new CheckResult(inbound.Name, "", CheckStage.Unchecked, error.Message));
             }
         }
 
@@ -67,12 +66,14 @@ internal static class InboundReader
     public static bool IsPlaintext(ClientServer entry, IPAddress address) =>
         entry is { Security: "none", Protocol: "vless" or "trojan", Encryption: "none" } && !IPAddress.IsLoopback(address);
 
-    private static InboundRoute RouteTo(InboundParser parser, JsonObject inbound, string user)
+    private static InboundRoute RouteTo(InboundParser parser, Inbound inbound, string user)
     {
-        JsonObject settings = inbound["settings"] as JsonObject ?? [];
-        return (CheckAccess.ProtocolOf(inbound), CheckAccess.Find(inbound, user)) switch
+        JsonObject settings = inbound.Settings;
+        return (inbound.Protocol, CheckAccess.Find(inbound, user)) switch
         {
-            ("shadowsocks", _) when settings.Text("network") == "udp" => throw new NotSupportedException("its protocol is not supported"),
+            ("shadowsocks", _) when !inbound.IsUdp && !inbound.Networks.Contains("tcp") => throw new NotSupportedException(
+                "its protocol is not supported"
+            ),
             (_, { } client) => parser.Route(inbound, client, user),
             ("vless" or "vmess" or "trojan", _) => throw new NotSupportedException("it has no check user yet"),
             ("shadowsocks", _) when settings["clients"] is null && settings["users"] is null => parser.Route(
@@ -84,9 +85,9 @@ internal static class InboundReader
         };
     }
 
-    private static CheckedInbound Describe(JsonObject root, JsonObject inbound, InboundRoute route, bool isXray)
+    private static CheckedInbound Describe(Inbound inbound, InboundRoute route, bool isXray)
     {
-        if (TransportReader.ExpectsProxyHeader(root, route.Listener))
+        if (route.Listener.AcceptsProxyProtocol == true)
         {
             throw new NotSupportedException("it expects the PROXY protocol");
         }
@@ -100,7 +101,7 @@ internal static class InboundReader
             ["settings"] = XrayOutbound.Settings(server),
             ["streamSettings"] = stream,
         };
-        var result = new CheckedInbound(NameOf(inbound), endPoint, outbound) { IsDatagram = server.IsDatagram };
+        var result = new CheckedInbound(inbound.Name, endPoint, outbound) { IsDatagram = server.IsDatagram };
         switch (server)
         {
             case { Security: "none" } when isXray && IsPlaintext(server, endPoint.Address):
@@ -115,46 +116,27 @@ internal static class InboundReader
                 return result with { ServerName = server.ServerName, Certificates = CertificateItems.Of(route.Listener) };
             case { Security: "reality" }:
                 (stream["security"], stream["realitySettings"]) = ("reality", XrayOutbound.Reality(server));
-                return result with
-                {
-                    ServerName = server.ServerName,
-                    RealityTarget = RealityTarget.Of(route.Listener) ?? server.ServerName,
-                };
+                return result with { ServerName = server.ServerName, RealityTarget = route.Listener.Target ?? server.ServerName };
             default:
                 return result;
         }
     }
 
     // Both ends of a transport take the same settings, so a copy also covers transports and keys that are unknown here.
-    private static JsonObject TransportOf(JsonObject inbound)
+    private static JsonObject TransportOf(Inbound inbound)
     {
-        JsonObject stream = inbound["streamSettings"]?.DeepClone() as JsonObject ?? [];
+        JsonObject stream = inbound.Stream.DeepClone().AsObject();
         Array.ForEach(ServerOnlyKeys, key => stream.Remove(key));
         foreach (JsonObject part in stream.Select(part => part.Value).OfType<JsonObject>())
         {
-            part.Remove("acceptProxyProtocol");
+            part.Remove(Inbound.AcceptProxyProtocol);
         }
 
         return stream;
     }
 
-    private static IPEndPoint EndPointOf(JsonObject listener)
-    {
-        string listen = listener.Text("listen") is null or "" or "0.0.0.0" or "::" or "localhost" ? "127.0.0.1" : listener.Text("listen")!;
-        return
-            IPAddress.TryParse(listen, out IPAddress? address)
-            && ushort.TryParse(listener["port"]?.ToString().Split('-', ',')[0], CultureInfo.InvariantCulture, out ushort port)
-            && port > 0
-            && (listener["allocate"] as JsonObject)?.Text("strategy") != "random"
+    private static IPEndPoint EndPointOf(Inbound inbound) =>
+        inbound is { Listener.OwnAddress: { } address, FixedPort: { } port }
             ? new IPEndPoint(address, port)
             : throw new NotSupportedException("it has no fixed IP address and port");
-    }
-
-    private static string NameOf(JsonObject inbound) =>
-        FleetRules.ToText(
-            inbound.Text("tag") is { Length: > 0 } tag && !tag.StartsWith("nexaloak-", StringComparison.Ordinal)
-                ? tag
-                : $"{CheckAccess.ProtocolOf(inbound)}:{inbound["port"]}",
-            MaxNameLength
-        );
 }

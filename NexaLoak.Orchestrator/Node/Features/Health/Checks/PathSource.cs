@@ -42,11 +42,11 @@ internal sealed class PathSource(FleetState state, VpnConfigurator configurator,
     {
         JsonObject root = configurator.Fill(OperatorDocument.Parse(config.Text, "the VPN config"), fleet);
         IReadOnlyList<string> names = configurator.NamesIn(fleet);
-        var parser = new InboundParser(root, address, names[0], configurator.EngineOf(site.Node, fleet));
+        var parser = new InboundParser(address, names[0], configurator.EngineOf(site.Node, fleet));
 
         // The check user has the settings of each inbound's first client.
         IEnumerable<ClientServer> entries =
-            from inbound in CheckAccess.UserInbounds(root)
+            from inbound in root.UserInbounds
             from links in OfferedLink.In(inbound, parser)
             let entry = links[0].Server
             where entry is not null && entry.CheckName != entry.Source.Inbound

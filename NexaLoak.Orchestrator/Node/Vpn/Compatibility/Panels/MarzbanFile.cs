@@ -89,8 +89,8 @@ internal static class MarzbanFile
             [
                 .. from proxy in user.Inbounds
                    from inbound in links.Inbounds
-                   where CheckAccess.ProtocolOf(inbound) == proxy.Protocol
-                   let tag = $"{inbound["tag"]}"
+                   where inbound.Protocol == proxy.Protocol
+                   let tag = inbound.Tag
                    where !excluded.Contains(tag) && (tags.Length == 0 || tags.Contains(tag))
                    select proxy with { Tag = tag },
             ];

@@ -1,5 +1,7 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -27,9 +29,7 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
     /// <summary>Whether an inbound with these <c>streamSettings</c> can carry Vision. Missing settings allow it.</summary>
     public static bool CarriesVision(JsonElement stream) =>
         stream.ValueKind != JsonValueKind.Object
-        || (
-            stream.Keyword("network") + stream.Keyword("method") is "" or "tcp" or "raw" && stream.Keyword("security") is "tls" or "reality"
-        );
+        || (new Inbound(new JsonObject { ["streamSettings"] = JsonObject.Create(stream, OperatorDocument.Keys) }).CanCarryVision);
 
     /// <summary>Gives a user the access that the panel grants.</summary>
     /// <param name="user">The user.</param>

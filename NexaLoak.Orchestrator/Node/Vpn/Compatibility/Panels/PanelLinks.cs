@@ -6,7 +6,6 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -23,11 +22,11 @@ internal sealed class PanelLinks
     {
         try
         {
-            JsonObject[] all = [.. inbounds.Take(UserImports.MaxLinks).Select(inbound => inbound.DeepClone().AsObject())];
+            JsonNode[] all = [.. inbounds.Take(UserImports.MaxLinks).Select(inbound => inbound.DeepClone())];
             var root = new JsonObject(OperatorDocument.Keys) { ["inbounds"] = new JsonArray(all) };
             InboundAliases.Resolve(root);
-            Array.ForEach(all, inbound => Add(inbound, root));
-            Inbounds = all;
+            root.Inbounds.ToList().ForEach(Add);
+            Inbounds = [.. root.Inbounds];
         }
         catch (Exception error) when (IsMalformed(error))
         {
@@ -36,7 +35,7 @@ internal sealed class PanelLinks
     }
 
     /// <summary>The inbounds; none if the file does not have them.</summary>
-    public IReadOnlyList<JsonObject> Inbounds { get; } = [];
+    public IReadOnlyList<Inbound> Inbounds { get; } = [];
 
     /// <summary>Whether an error comes from reading settings of an unexpected form.</summary>
     public static bool IsMalformed(Exception error) =>
@@ -66,10 +65,10 @@ internal sealed class PanelLinks
         link is not null && ClientLinks.Of(link with { Id = "0", Title = "" }) is { Length: <= UserImports.MaxLinkLength } text ? text : "";
 
     /// <summary>The client of a VPN config's inbound that stands for the users of a group, or for all.</summary>
-    public static JsonObject SeatFor(JsonObject inbound, string group = "")
+    public static JsonObject SeatFor(Inbound inbound, string group = "")
     {
-        string protocol = CheckAccess.ProtocolOf(inbound);
-        string cipher = (inbound["settings"] as JsonObject)?.Text("method") ?? "";
+        string protocol = inbound.Protocol;
+        string cipher = inbound.Settings.Text("method") ?? "";
         bool hasCipher = protocol == "shadowsocks" && !Shadowsocks2022.IsCipher(cipher);
         var seat = new JsonObject { [UserSeat.KeyOf(protocol)] = group.Length == 0 ? "${user}" : $"${{user:{group}}}" };
         return seat.With("method", hasCipher ? ShadowsocksCiphers.Find(cipher)?.Name ?? "chacha20-ietf-poly1305" : "");
@@ -94,15 +93,15 @@ internal sealed class PanelLinks
     }
 
     private static IEnumerable<JsonObject> InboundsOf(IEnumerable<string> configs) =>
-        configs.SelectMany(config => ParseObject(config)["inbounds"] as JsonArray ?? []).OfType<JsonObject>();
+        configs.SelectMany(config => ParseObject(config).Inbounds).Select(inbound => inbound.Json);
 
-    private void Add(JsonObject inbound, JsonObject root)
+    private void Add(Inbound inbound)
     {
-        var parser = new InboundParser(root, OldLinkCheck.AnyHost, OldLinkCheck.AnyHost, ServerEngine.LatestXray);
-        if (parser.ForApp(inbound, SeatFor(inbound), id: "").Server is { } link && inbound.Text("tag") is { Length: > 0 } tag)
+        var parser = new InboundParser(OldLinkCheck.AnyHost, OldLinkCheck.AnyHost, ServerEngine.LatestXray);
+        if (parser.ForApp(inbound, SeatFor(inbound), id: "").Server is { } link && inbound.Tag is { Length: > 0 } tag)
         {
             // The panels draw a name and a short ID for each link.
-            _byTag[tag] = RealityKey.SettingsOf(inbound)?.List("shortIds") is { } ids
+            _byTag[tag] = inbound.Reality?.List("shortIds") is { } ids
                 ? link with
                 {
                     ServerName = string.Join(',', link.AcceptedNames),

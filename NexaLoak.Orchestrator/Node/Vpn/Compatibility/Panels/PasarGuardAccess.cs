@@ -1,4 +1,7 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
@@ -67,18 +70,14 @@ internal sealed class PasarGuardAccess(PanelDatabase database)
             }
 
             string[] excluded = core.Exact("exclude_inbound_tags").Split(',', StringSplitOptions.RemoveEmptyEntries);
-            foreach (JsonElement inbound in config.List("inbounds").Where(inbound => !excluded.Contains(inbound.Exact("tag"))))
+            IEnumerable<Inbound> all =
+                config.ValueKind is JsonValueKind.Object ? JsonObject.Create(config, OperatorDocument.Keys)!.Inbounds : [];
+            foreach (Inbound inbound in all.Where(inbound => !excluded.Contains(inbound.Tag)))
             {
-                (JsonElement settings, JsonElement stream) = (inbound.Field("settings"), inbound.Field("streamSettings"));
-                bool allowsVision = stream.ValueKind == JsonValueKind.Object && PanelInbound.CarriesVision(stream);
-                inbounds[inbound.Exact("tag")] = new PanelInbound(
-                    inbound.Keyword("protocol"),
-                    settings.Keyword("flow"),
-                    settings.Keyword("method"),
-                    allowsVision
-                )
+                JsonObject settings = inbound.Settings;
+                inbounds[inbound.Tag] = new(inbound.Protocol, settings.Keyword("flow"), settings.Keyword("method"), inbound.CanCarryVision)
                 {
-                    Tag = inbound.Exact("tag"),
+                    Tag = inbound.Tag,
                 };
             }
         }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
@@ -50,11 +51,11 @@ internal static class XuiInbounds
     private static JsonObject ReadFallback(JsonElement row, PanelDatabase database)
     {
         JsonElement child = database.Row("inbounds", "id", row.Exact("childId"));
-        string destination = child.Exact("listen") switch
+        string destination = Listener.Parse(child.Exact("listen")) switch
         {
-            ['/' or '@', ..] socket => socket,
-            "" or "0.0.0.0" or "::" => $"127.0.0.1:{child.Exact("port")}",
-            var address => $"{address}:{child.Exact("port")}",
+            { IsSocket: true } socket => socket.Text,
+            { OwnAddress: { } address } => $"{new IPEndPoint(address, (ushort)child.Amount("port"))}",
+            var other => $"{other.Text}:{child.Exact("port")}",
         };
         return new JsonObject { ["dest"] = row.Exact("dest").NullIfEmpty() ?? destination, ["xver"] = row.Amount("xver") }
             .With("name", row.Exact("name"))

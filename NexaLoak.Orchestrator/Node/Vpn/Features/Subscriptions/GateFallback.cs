@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
@@ -20,9 +21,9 @@ internal static class GateFallback
     public static void Add(JsonObject root, IReadOnlyCollection<string> inbounds, string socket)
     {
         // An old port of another panel may be an inbound of its own.
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>().Where(inbound => inbounds.Contains(inbound.Text("tag") ?? "") && PageFallback.CanHave(inbound) && PageFallback.IsTls(inbound)))
+        foreach (Inbound inbound in root.Inbounds.Where(inbound => inbounds.Contains(inbound.Tag) && inbound is { CanFallBack: true, IsTls: true }))
         {
-            JsonArray fallbacks = inbound.Part("settings").Items("fallbacks");
+            JsonArray fallbacks = inbound.Json.Part("settings").Items("fallbacks");
             JsonObject? own = SiteInbounds.FallbackFor(inbound, alpn: "");
 
             // The node learns the visitor's network by his address, and hands that on to where the operator's document wants to hear it.
@@ -33,16 +34,16 @@ internal static class GateFallback
             fallbacks.Add((JsonNode)ours);
 
             // In HTTP/2 nobody could read what is asked for.
-            inbound.Part("streamSettings").Part("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
+            inbound.EditStream("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
         }
     }
 
     /// <summary>Where a configuration leads everybody else, for each inbound that has a fallback to the node.</summary>
     public static IReadOnlyList<Decoy> Read(JsonObject root) =>
     [
-        .. from inbound in root.Items("inbounds").OfType<JsonObject>()
-           from fallback in ((inbound["settings"] as JsonObject)?["fallbacks"] as JsonArray)?.OfType<JsonObject>() ?? []
+        .. from inbound in root.Inbounds
+           from fallback in inbound.Fallbacks
            where fallback.ContainsKey(Otherwise)
-           select new Decoy(inbound["port"]?.ToString() ?? "", fallback[Otherwise]?.ToString() ?? "", int.TryParse(fallback[OtherwiseVersion]?.ToString(), out int version) ? version : 0),
+           select new Decoy(inbound.Ports, fallback[Otherwise]?.ToString() ?? "", int.TryParse(fallback[OtherwiseVersion]?.ToString(), out int version) ? version : 0),
     ];
 }

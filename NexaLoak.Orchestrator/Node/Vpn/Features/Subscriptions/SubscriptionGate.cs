@@ -253,7 +253,7 @@ internal sealed partial class SubscriptionGate(
             _decoys = decoys = (changed, GateFallback.Read(UserLists.Read(UserLists.ReadFile(host.File))));
         }
 
-        return decoys.All.FirstOrDefault(decoy => decoy.Port == port?.ToString(CultureInfo.InvariantCulture)) ?? (decoys.All.Count > 0 ? decoys.All[0] : null);
+        return decoys.All.FirstOrDefault(decoy => decoy.Ports.Any(range => range.Contains(port ?? 0))) ?? (decoys.All.Count > 0 ? decoys.All[0] : null);
     }
 
     [LoggerMessage(LogLevel.Warning, "A subscription could not be served: {Reason}")]

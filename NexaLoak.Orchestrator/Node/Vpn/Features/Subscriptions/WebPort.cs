@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
@@ -15,8 +15,6 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <param name="HasSubscriptions">Whether it serves subscriptions.</param>
 internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubscriptions)
 {
-    private static readonly string[] ThisMachine = ["/", "@", "127.", "::1", "localhost"];
-
     /// <summary>The address at which the server itself reaches the port.</summary>
     public IPAddress Listener { get; init; } = IPAddress.Loopback;
 
@@ -39,13 +37,13 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
     public static IReadOnlyList<WebPort> In(JsonObject document, int vpnPort, string address)
     {
         var ports = new List<WebPort>();
-        foreach (JsonObject inbound in document.Items("inbounds").OfType<JsonObject>())
+        foreach (Inbound inbound in document.Inbounds)
         {
             // REALITY passes visitors on untouched, so its port serves what the TLS inbound behind it serves.
-            JsonObject web = RealityTarget.InboundOf(document, inbound) is { } behind && PageFallback.IsTls(behind) ? behind : inbound;
-            if (SiteInbounds.ForwardsTls(web) || PageFallback.CanHave(web))
+            Inbound web = inbound.TargetInbound is { IsTls: true } behind ? behind : inbound;
+            if (SiteInbounds.ForwardsTls(web) || web.CanFallBack)
             {
-                ports.Add(Of(inbound, web, vpnPort, address) with { ForeignName = ForeignNameOf(document, inbound) });
+                ports.Add(Of(inbound, web, vpnPort, address));
             }
         }
 
@@ -58,16 +56,18 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
         return [.. ports.OrderBy(one => (one.IsReserve, one.Port == 443 ? 0 : one.Port))];
     }
 
-    private static WebPort Of(JsonObject inbound, JsonObject web, int vpnPort, string address)
+    private static WebPort Of(Inbound inbound, Inbound web, int vpnPort, string address)
     {
         bool hasSite = SiteInbounds.ForwardsTls(web) || SiteInbounds.FallsBack(web);
-        bool isTls = hasSite || PageFallback.IsTls(web);
-        bool isPublic = inbound.Text("listen") is not { } listen || listen == address || !ThisMachine.Any(listen.StartsWith);
-        var own = new WebPort(PortOf(inbound, vpnPort), isTls, isPublic, hasSite || (isTls && InboundParser.SeatsOf(web).Any()))
+        bool isTls = hasSite || web.IsTls;
+        bool isPublic = inbound.Listener.IsOpenAt(address);
+        int port = inbound.Listener.IsSocket ? 0 : PortOf(inbound.PortText, vpnPort);
+        var own = new WebPort(port, isTls, isPublic, hasSite || (isTls && web.Seats.Any()))
         {
-            Listener = ListenerAt(inbound.Text("listen")),
+            Listener = inbound.Listener.OwnAddress ?? IPAddress.Loopback,
             HasSite = hasSite,
-            IsReserve = FleetOptions.IsReserve(inbound),
+            IsReserve = inbound.IsReserve,
+            ForeignName = ForeignNameOf(inbound),
             Http2Rival = SiteInbounds.Http2Rival(web),
         };
 
@@ -75,7 +75,7 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
         return ClientPath.ProxyOf(inbound) is { } proxy && proxy["port"] is not null && proxy["address"] is null
             ? own with
             {
-                Port = PortOf(proxy, vpnPort),
+                Port = PortOf($"{proxy["port"]}", vpnPort),
                 IsPublic = true,
                 Listener = ListenerAt(address),
                 IsTls = isTls || proxy.Text("security") == "tls",
@@ -83,23 +83,17 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
             : own;
     }
 
-    private static string? ForeignNameOf(JsonObject document, JsonObject inbound) =>
-        RealityTarget.IsThirdParty(document, inbound)
-            ? SecurityReader.SettingsOf(inbound).List("serverNames")?.FirstOrDefault(name => Uri.CheckHostName(name) == UriHostNameType.Dns)
+    private static string? ForeignNameOf(Inbound inbound) =>
+        inbound.HasThirdPartyTarget
+            ? inbound.SecuritySettings.List("serverNames")?.FirstOrDefault(name => Uri.CheckHostName(name) == UriHostNameType.Dns)
             : null;
 
-    private static IPAddress ListenerAt(string? listen) =>
-        IPAddress.TryParse(listen, out IPAddress? address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
-            ? address
-            : IPAddress.Loopback;
+    private static IPAddress ListenerAt(string? listen) => Vpn.Documents.Listener.Parse(listen).OwnAddress ?? IPAddress.Loopback;
 
-    // Of several ports, vpn.port if it is among them, or else the first. 0 for a Unix socket.
-    private static int PortOf(JsonObject inbound, int vpnPort)
+    // Of several ports, vpn.port if it is among them, or else the first.
+    private static int PortOf(string ports, int vpnPort)
     {
-        string text = $"{inbound["port"]}".Replace("${port}", vpnPort.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal);
-        int[][] ranges = [.. text.Split(',').Select(range => range.Split('-').Select(Parse).ToArray())];
-        return ranges.Any(ends => ends[0] <= vpnPort && vpnPort <= ends[^1]) ? vpnPort : ranges[0][0];
+        PortRange[] ranges = [.. PortRange.Parse("tcp", ports.Replace("${port}", $"{vpnPort}", StringComparison.Ordinal))];
+        return ranges.Any(range => range.Contains(vpnPort)) ? vpnPort : ranges.FirstOrDefault()?.First ?? 0;
     }
-
-    private static int Parse(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : 0;
 }

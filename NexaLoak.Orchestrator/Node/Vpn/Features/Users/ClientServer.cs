@@ -1,9 +1,9 @@
 using System.Buffers.Text;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 using Org.BouncyCastle.Crypto.Parameters;
 
@@ -117,7 +117,7 @@ internal sealed record ClientServer
         && int.TryParse(bytes, NumberStyles.None, CultureInfo.InvariantCulture, out int count) ? count : 0;
 
     /// <summary>Whether the transport runs over UDP.</summary>
-    public bool IsDatagram => Network is "kcp" or "quic" or "hysteria" || Alpn is ["h3"];
+    public bool IsDatagram => Transport.Named(Network).IsUdp || Alpn is ["h3"];
 
     /// <summary><c>none</c>, <c>tls</c> or <c>reality</c>.</summary>
     public string Security { get; init; } = "none";
@@ -179,16 +179,16 @@ internal sealed record ClientServer
     public static IReadOnlyList<ClientServer> In(
         JsonObject root, FleetUser user, string address, string domain, string title, ServerEngine? engine = null)
     {
-        var parser = new InboundParser(root, address, domain, engine ?? ServerEngine.LatestXray);
+        var parser = new InboundParser(address, domain, engine ?? ServerEngine.LatestXray);
         var servers = new List<ClientServer>();
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        foreach (Inbound inbound in root.Inbounds)
         {
-            JsonObject? client = InboundParser.SeatsOf(inbound).FirstOrDefault(seat => user.IsIn(UserSeat.GroupOf(seat)!));
+            JsonObject? client = inbound.Seats.FirstOrDefault(seat => user.IsIn(UserSeat.GroupOf(seat)!));
             foreach (ClientPath path in client is null ? [] : ClientPath.Of(inbound))
             {
                 if (parser.ForApp(inbound, client!, user.Id, path).Server?.With(user.LinkSettings) is { } server)
                 {
-                    string name = inbound.Text("tag") is { Length: > 0 } tag ? tag : $"{servers.Count + 1}";
+                    string name = inbound.Tag.NullIfEmpty() ?? $"{servers.Count + 1}";
                     string numbered = servers.Count == 0 ? title : $"{title} {name}{(path.Number > 1 ? $" {path.Number}" : "")}";
                     string own = path.TitleAt(title, user.Name) ?? numbered;
                     servers.Add(server with { Id = user.CredentialFor(server.CredentialKind), Title = own });

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -48,10 +47,10 @@ internal sealed class DeviceLimitGaps(VpnConfigurator configurator, VpnSettings 
         JsonObject root = OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson();
         string[] inbounds =
         [
-            .. from inbound in CheckAccess.UserInbounds(root)
-            where InboundParser.SeatsOf(inbound).Any()
-            where InboundLimits.Of(root, inbound, configurator.Engines.NextKind, settings.Run).Devices is not null
-            select InboundReport.NameOf(inbound),
+            .. from inbound in root.UserInbounds
+            where inbound.Seats.Any()
+            where InboundLimits.Of(inbound, $"{site.Address}", configurator.Engines.NextKind, settings.Run).Devices is not null
+            select inbound.Name,
         ];
         if (inbounds.Length > 0)
         {

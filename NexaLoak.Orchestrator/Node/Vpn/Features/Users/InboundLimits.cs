@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 
@@ -22,13 +22,13 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
     private static readonly InboundLimits AllHold = new(null, null, null);
 
     /// <summary>Judges an inbound. A proxy is assumed if the inbound is local, has a public address or trusts a proxy's headers.</summary>
-    /// <param name="document">The VPN config with its placeholders filled in, and with its <c>nexaloak</c> keys.</param>
-    /// <param name="inbound">One of its inbounds.</param>
+    /// <param name="inbound">An inbound of the operator's config, with its <c>nexaloak</c> keys.</param>
+    /// <param name="address">The server's address.</param>
     /// <param name="engine">The engine that runs it.</param>
     /// <param name="run">Who runs the engine.</param>
-    public static InboundLimits Of(JsonObject document, JsonObject inbound, EngineKind engine, VpnRun run)
+    public static InboundLimits Of(Inbound inbound, string address, EngineKind engine, VpnRun run)
     {
-        JsonObject[] seats = [.. InboundParser.SeatsOf(inbound)];
+        JsonObject[] seats = [.. inbound.Seats];
         if (seats.Length == 0)
         {
             return None("The fleet's users have no access here. Add a client with \"${user}\".");
@@ -48,8 +48,8 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
             );
         }
 
-        InboundLimits limits = Of(InboundPath.Of(document, inbound), engine);
-        return engine is EngineKind.Xray && Splice.IsForced(document, inbound) && seats.Any(seat => $"{seat["flow"]}".Length > 0)
+        InboundLimits limits = Of(inbound, address, engine);
+        return engine is EngineKind.Xray && Splice.IsForced(inbound) && seats.Any(seat => $"{seat["flow"]}".Length > 0)
             ? limits with
             {
                 Quota =
@@ -59,11 +59,11 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
             : limits;
     }
 
-    private static InboundLimits Of(InboundPath path, EngineKind engine)
+    private static InboundLimits Of(Inbound inbound, string address, EngineKind engine)
     {
-        if (path.IsUdp)
+        if (inbound.IsUdp)
         {
-            return path.Network == "hysteria" && !InboundPath.HasPublicAddress(path.Inbound)
+            return inbound.Transport.Name == "hysteria" && !inbound.HasProxy
                 ? AllHold
                 : AllHold with
                 {
@@ -71,21 +71,22 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
                 };
         }
 
-        if (path.Network == "domainsocket" || path.Listeners.Any(InboundPath.IsUnix))
+        Inbound[] listeners = [.. inbound.Outermost];
+        if (inbound.Transport.Name == "domainsocket" || listeners.Any(one => one.Listener.IsSocket))
         {
             return NoSocket("Connections to a Unix socket have no address", "Listen on a port of 127.0.0.1.");
         }
 
-        bool readsHeader = path.IsHttp && (engine is EngineKind.V2Ray || path.TrustsForwardedFor);
-        bool readsProxyProtocol = path.Listeners.Any(listener => InboundPath.AcceptsProxyProtocol(listener) == true);
-        if (path.Fallbacks.Count > 0 && !FallbackAddresses.ArePassed(path, engine))
+        bool readsHeader = inbound.Transport.IsHttp && (engine is EngineKind.V2Ray || inbound.TrustsForwardedFor);
+        bool readsProxyProtocol = listeners.Any(one => one.AcceptsProxyProtocol == true);
+        if (inbound.Fronts.Any() && !FallbackAddresses.ArePassed(inbound, engine))
         {
             const string Cause = "The fallback does not pass the client's address";
             string remedy =
-                engine is EngineKind.Xray || path.Network is "tcp" or "ws"
+                engine is EngineKind.Xray || inbound.Transport.Name is "tcp" or "ws"
                     ? "Listen on 127.0.0.1, and set \"xver\": 1 in the fallback and acceptProxyProtocol in this inbound."
                     : "Use WebSocket, or give the inbound a public port.";
-            return InboundPath.IsUnix(path.Inbound)
+            return inbound.Listener.IsSocket
                 ? NoSocket(Cause, remedy)
                 : AllHold with
                 {
@@ -95,29 +96,29 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
 
         bool isProxied =
             readsProxyProtocol
-            || path.TrustsForwardedFor
-            || path.Listeners.Any(InboundPath.IsLocal)
-            || path.Listeners.Append(path.Inbound).Any(InboundPath.HasPublicAddress);
+            || inbound.TrustsForwardedFor
+            || inbound.HasProxy
+            || listeners.Any(one => !one.Listener.IsOpenAt(address) || one.HasProxy);
         return !isProxied ? AllHold
-            : readsHeader || readsProxyProtocol ? WithClientAddress(path, engine, readsHeader)
-            : WithProxyAddress(path);
+            : readsHeader || readsProxyProtocol ? WithClientAddress(inbound, engine, readsHeader)
+            : WithProxyAddress(inbound);
     }
 
     // The log names the proxy's socket.
-    private static InboundLimits WithProxyAddress(InboundPath path) =>
+    private static InboundLimits WithProxyAddress(Inbound inbound) =>
         new(
             null,
-            path.IsHttp
+            inbound.Transport.IsHttp
                 ? $"{ProxyAddress} Have the proxy set X-Forwarded-For, and set sockopt.trustedXForwardedFor to [\"X-Forwarded-For\"]. "
                     + "Disconnects can then affect other users. Xray before 26.6.22 reads that header without the setting."
                 : $"{ProxyAddress} Have the proxy send the PROXY protocol, and set acceptProxyProtocol.",
-            path.IsMultiplexed
+            inbound.Transport.IsMultiplexed
                 ? "If the proxy shares a connection between users, it ends for all of them. Turn off upstream keep-alive, or use WebSocket."
                 : null
         );
 
     // The log names the client, and the socket can only be narrowed down by time.
-    private static InboundLimits WithClientAddress(InboundPath path, EngineKind engine, bool readsHeader)
+    private static InboundLimits WithClientAddress(Inbound inbound, EngineKind engine, bool readsHeader)
     {
         (string source, string remedy) =
             !readsHeader ? ("the PROXY protocol", "Turn that off to disconnect only the user; devices are then miscounted.")
@@ -127,7 +128,7 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
         string others =
             $"With {source} the engine does not log the proxy's socket, so connections that other users opened up to "
             + $"{ConnectionOwners.HandshakeSeconds} s before one of the user's requests end too. {remedy}";
-        if (!readsHeader || !path.IsMultiplexed)
+        if (!readsHeader || !inbound.Transport.IsMultiplexed)
         {
             return AllHold with { Disconnect = others };
         }

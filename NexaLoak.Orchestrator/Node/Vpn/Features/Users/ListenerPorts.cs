@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -17,15 +15,15 @@ internal sealed class ListenerPorts
     public ListenerPorts(JsonObject root)
     {
         (_all, _udp) = (InboundPorts.In(root), InboundPorts.In(root, "udp"));
-        HasUdp = InboundPath.In(root).Any(path => PublicPorts.NetworksOf(path.Inbound).Contains("udp"));
-        _udpTransports = [.. InboundPath.In(root).Where(path => path.IsUdp).Select(path => path.Inbound.Text("tag") ?? "")];
+        HasUdp = root.Inbounds.Any(inbound => inbound.Networks.Contains("udp"));
+        _udpTransports = [.. root.Inbounds.Where(inbound => inbound.IsUdp).Select(inbound => inbound.Tag)];
         _hiding =
         [
-            .. from path in InboundPath.In(root)
-            from listener in path.Listeners
+            .. from inbound in root.Inbounds
+            from listener in inbound.Outermost
             from isForwardedFor in (bool[])[true, false]
-            where isForwardedFor ? path.IsHttp : InboundPath.AcceptsProxyProtocol(listener) == true
-            select (path.Inbound.Text("tag") ?? "", isForwardedFor, PortsOf(listener)),
+            where isForwardedFor ? inbound.Transport.IsHttp : listener.AcceptsProxyProtocol == true
+            select (inbound.Tag, isForwardedFor, InboundPorts.Among(listener.Ports)),
         ];
     }
 
@@ -50,7 +48,4 @@ internal sealed class ListenerPorts
                 )
                 .Select(one => one.HasPort),
         ];
-
-    private static Func<int, bool> PortsOf(JsonObject inbound) =>
-        InboundPorts.In(new JsonObject { ["inbounds"] = new JsonArray(new JsonObject { ["port"] = inbound["port"]?.DeepClone() }) });
 }

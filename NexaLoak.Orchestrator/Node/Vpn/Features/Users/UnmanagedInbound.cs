@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -19,7 +18,7 @@ internal sealed record UnmanagedInbound(string Name, (string Name, string Creden
 
     /// <summary>Those of a config.</summary>
     public static UnmanagedInbound[] In(JsonObject root) =>
-        [.. CheckAccess.UserInbounds(root).Select(Of).Where(one => one.Clients.Length > 0 || one.SharedPassword.Length > 0)];
+        [.. root.UserInbounds.Select(Of).Where(one => one.Clients.Length > 0 || one.SharedPassword.Length > 0)];
 
     /// <summary>Who can connect, as a line of the status. That is public, so it names no customer.</summary>
     public string Describe(FleetUsers users, long nowUnixMs)
@@ -57,10 +56,10 @@ internal sealed record UnmanagedInbound(string Name, (string Name, string Creden
     private static string List(string[] names) =>
         string.Join(", ", names.Take(MaxNames)) + (names.Length > MaxNames ? $" and {names.Length - MaxNames} more" : "");
 
-    private static UnmanagedInbound Of(JsonObject inbound)
+    private static UnmanagedInbound Of(Inbound inbound)
     {
-        JsonObject settings = inbound["settings"] as JsonObject ?? [];
-        JsonObject[] all = [.. Lists.SelectMany(list => settings[list] as JsonArray ?? []).OfType<JsonObject>()];
+        JsonObject settings = inbound.Settings;
+        JsonObject[] all = [.. Lists.SelectMany(settings.Objects)];
         (string, string)[] own =
         [
             .. from client in all
@@ -72,12 +71,12 @@ internal sealed record UnmanagedInbound(string Name, (string Name, string Creden
         ];
 
         // With any client, Xray ignores the one password, or takes it as the server key.
-        string? shared = CheckAccess.ProtocolOf(inbound) switch
+        string? shared = inbound.Protocol switch
         {
             "shadowsocks" when all is [] => settings.Text("password"),
-            "hysteria" when all is [] => (TransportReader.StreamOf(inbound)["hysteriaSettings"] as JsonObject)?.Text("auth"),
+            "hysteria" when all is [] => inbound.Stream.Section("hysteriaSettings").Text("auth"),
             _ => null,
         };
-        return new UnmanagedInbound(InboundReport.NameOf(inbound), own, shared ?? "");
+        return new UnmanagedInbound(inbound.Name, own, shared ?? "");
     }
 }

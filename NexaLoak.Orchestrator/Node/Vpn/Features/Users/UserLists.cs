@@ -80,7 +80,7 @@ internal static class UserLists
         var copy = (JsonObject)root.DeepClone();
         foreach ((int number, UserSeat[] seats) in inbounds.Index())
         {
-            copy.Items("inbounds").OfType<JsonObject>().First(inbound => inbound.Text("tag") == seats[0].Inbound).Part("settings").Items("clients")
+            copy.Inbounds.First(inbound => inbound.Tag == seats[0].Inbound).Json.Part("settings").Items("clients")
                 .Insert(0, string.Create(CultureInfo.InvariantCulture, $"{Here}{number}"));
         }
 

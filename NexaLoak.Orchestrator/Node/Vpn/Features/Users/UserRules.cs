@@ -18,8 +18,7 @@ internal static class UserRules
     private const int MaxWarnings = 10;
 
     /// <summary>The rules that have such a list.</summary>
-    public static IEnumerable<JsonObject> In(JsonObject root) =>
-        ((root["routing"] as JsonObject)?["rules"] as JsonArray ?? []).OfType<JsonObject>().Where(rule => ItemsOf(rule).Count > 0);
+    public static IEnumerable<JsonObject> In(JsonObject root) => root.RoutingRules.Where(rule => ItemsOf(rule).Count > 0);
 
     /// <summary>The names that may mean a user of the fleet.</summary>
     public static IEnumerable<string> NamesIn(JsonObject root) =>
@@ -73,9 +72,7 @@ internal static class UserRules
 
     /// <summary>Whether a rule leads to a blackhole.</summary>
     public static bool Blocks(JsonObject rule, JsonObject root) =>
-        root.Items("outbounds")
-            .OfType<JsonObject>()
-            .Any(one => one.Text("tag") == rule.Text("outboundTag") && CheckAccess.ProtocolOf(one) is "blackhole" or "block");
+        root.Objects("outbounds").Any(one => one.Text("tag") == rule.Text("outboundTag") && XrayConfig.ProtocolOf(one) == "blackhole");
 
     /// <summary>Whether an item is a pattern that matches a label or a client's email.</summary>
     public static bool MatchesPattern(string item, string email)
@@ -125,7 +122,7 @@ internal static class UserRules
     // The clients and accounts that the config itself lists.
     private static string[] OwnClients(JsonObject root) =>
         [
-            .. from settings in root.Items("inbounds").Select(inbound => inbound?["settings"]).OfType<JsonObject>()
+            .. from settings in root.Inbounds.Select(inbound => inbound.Settings)
             from client in settings.SelectMany(list => list.Value as JsonArray ?? []).OfType<JsonObject>().Append(settings)
             let name = client.Text("email") ?? client.Text("user")
             where name is not null && UserSeat.GroupOf(client) is null

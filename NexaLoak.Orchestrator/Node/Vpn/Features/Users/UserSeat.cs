@@ -41,16 +41,16 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
     public static void SetApart(JsonObject root)
     {
         int number = 0;
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        foreach (Inbound inbound in root.Inbounds)
         {
             number++;
-            if (inbound["settings"] is JsonObject settings && settings["clients"] is JsonArray clients && clients.OfType<JsonObject>().Where(client => GroupOf(client) is not null).ToArray() is { Length: > 0 } seats)
+            if (inbound.Seats.ToArray() is { Length: > 0 } seats)
             {
-                Array.ForEach(seats, seat => clients.Remove(seat));
-                settings[Seats] = new JsonArray([.. seats]);
-                if (string.IsNullOrEmpty(inbound.Text("tag")))
+                Array.ForEach(seats, seat => inbound.Settings.Items("clients").Remove(seat));
+                inbound.Settings[Seats] = new JsonArray([.. seats]);
+                if (inbound.Tag.Length == 0)
                 {
-                    inbound["tag"] = $"nexaloak-users-{number}";
+                    inbound.Json["tag"] = $"nexaloak-users-{number}";
                 }
             }
         }
@@ -62,12 +62,12 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
     /// <summary>What <see cref="SetApart"/> has set apart.</summary>
     public static IReadOnlyList<UserSeat> In(JsonObject root) =>
     [
-        .. from inbound in root.Items("inbounds").OfType<JsonObject>()
-           from client in ((inbound["settings"] as JsonObject)?[Seats] as JsonArray)?.OfType<JsonObject>() ?? []
+        .. from inbound in root.Inbounds
+           from client in inbound.Settings.Objects(Seats)
            select new UserSeat(
-               inbound.Text("tag") ?? "", inbound.Text("protocol")?.ToLowerInvariant() ?? "", GroupOf(client) ?? "", Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client)
+               inbound.Tag, inbound.Protocol, GroupOf(client) ?? "", Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client)
            {
-               AllowsVision = InboundParser.AllowsVision(inbound),
+               AllowsVision = inbound.AllowsVision,
                Cipher2022 = Shadowsocks2022.CipherOf(inbound),
            },
     ];

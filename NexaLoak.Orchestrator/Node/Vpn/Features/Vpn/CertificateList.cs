@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
@@ -15,9 +16,9 @@ internal static class CertificateList
     {
         JsonObject[] items =
         [
-            .. from inbound in root.Items("inbounds").OfType<JsonObject>()
-            from security in (inbound["streamSettings"] as JsonObject ?? []).Select(field => field.Value).OfType<JsonObject>()
-            from item in (security["certificates"] as JsonArray ?? []).OfType<JsonObject>()
+            .. from inbound in root.Inbounds
+            from security in inbound.Stream.Select(field => field.Value).OfType<JsonObject>()
+            from item in security.Objects("certificates")
             where item.Text(Certificate) is { } file && file == item.Text(Key) && certificate.IsUsedBy(file)
             select item,
         ];

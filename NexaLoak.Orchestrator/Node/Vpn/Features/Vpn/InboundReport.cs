@@ -7,7 +7,6 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -23,33 +22,23 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 /// <param name="settings">This server's settings.</param>
 internal sealed class InboundReport(JsonObject root, string address, string domain, ServerEngine engine, VpnSettings settings)
 {
-    private const int MaxNameLength = 64;
-
-    private readonly InboundParser _parser = new(root, address, domain, engine);
+    private readonly InboundParser _parser = new(address, domain, engine);
 
     /// <summary>One item for each inbound that users connect to.</summary>
     /// <exception cref="OperatorException">The engine would fail as soon as it gets a user.</exception>
     public IReadOnlyList<VpnInbound> Describe(params IReadOnlyList<string> fleetNames)
     {
-        string[] names = [.. fleetNames, .. CheckAccess.UserInbounds(root).SelectMany(LinksOf).Select(link => link.ServerName)];
-        return [.. CheckAccess.UserInbounds(root).Select(inbound => Describe(inbound, names))];
+        string[] names = [.. fleetNames, .. root.UserInbounds.SelectMany(LinksOf).Select(link => link.ServerName)];
+        return [.. root.UserInbounds.Select(inbound => Describe(inbound, names))];
     }
 
     /// <summary>The same inbounds, with their apps and their health in a fleet that runs this config.</summary>
-    public IReadOnlyList<InboundStatus> StatusIn(FleetData fleet) =>
-        [.. CheckAccess.UserInbounds(root).Select(inbound => StatusOf(inbound, fleet))];
+    public IReadOnlyList<InboundStatus> StatusIn(FleetData fleet) => [.. root.UserInbounds.Select(inbound => StatusOf(inbound, fleet))];
 
-    /// <summary>An inbound's name in messages.</summary>
-    public static string NameOf(JsonObject inbound) =>
-        FleetRules.ToText(
-            inbound.Text("tag") is { Length: > 0 } tag ? tag : $"{CheckAccess.ProtocolOf(inbound)}:{inbound["port"] ?? inbound["listen"]}",
-            MaxNameLength
-        );
-
-    private VpnInbound Describe(JsonObject inbound, string[] offeredNames)
+    private VpnInbound Describe(Inbound inbound, string[] offeredNames)
     {
-        string name = NameOf(inbound);
-        JsonObject[] seats = [.. InboundParser.SeatsOf(inbound)];
+        string name = inbound.Name;
+        JsonObject[] seats = [.. inbound.Seats];
         if (seats.Length == 0)
         {
             var none = new VpnFeature(Works: false, "it has no client with ${user}");
@@ -63,7 +52,7 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
 
         ClientPath[] paths = ClientPath.Of(inbound);
         (ClientServer? server, VpnFeature link) = LinkOf(inbound, paths[0]);
-        InboundLimits limits = InboundLimits.Of(root, inbound, engine.Kind, settings.Run);
+        InboundLimits limits = InboundLimits.Of(inbound, address, engine.Kind, settings.Run);
         return new VpnInbound(
             name,
             HasUsers: true,
@@ -85,37 +74,36 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
     }
 
     // Groups may differ in their flow. One without a link is what the operator needs to hear of.
-    private (ClientServer? Server, VpnFeature Link) LinkOf(JsonObject inbound, ClientPath path)
+    private (ClientServer? Server, VpnFeature Link) LinkOf(Inbound inbound, ClientPath path)
     {
-        (ClientServer? server, string? refusal) = InboundParser
-            .SeatsOf(inbound)
-            .Select(seat => _parser.ForApp(inbound, seat, id: "", path))
+        (ClientServer? server, string? refusal) = inbound
+            .Seats.Select(seat => _parser.ForApp(inbound, seat, id: "", path))
             .MaxBy(entry => entry.Server is null);
         return (server, server is null ? Unless(refusal) : new VpnFeature(Works: true, Summary(server)));
     }
 
-    private ClientServer[] LinksOf(JsonObject inbound) =>
+    private ClientServer[] LinksOf(Inbound inbound) =>
         [.. OfferedLink.In(inbound, _parser).SelectMany(links => links).Select(link => link.Server).OfType<ClientServer>()];
 
-    private InboundStatus StatusOf(JsonObject inbound, FleetData fleet)
+    private InboundStatus StatusOf(Inbound inbound, FleetData fleet)
     {
         ClientServer[] links = LinksOf(inbound);
         ClientServer? link = links.FirstOrDefault();
-        ILookup<ServiceState, string> servers = InboundHealth.Of(fleet, NameOf(inbound));
+        ILookup<ServiceState, string> servers = InboundHealth.Of(fleet, inbound.Name);
         return new InboundStatus(
-            NameOf(inbound),
-            CheckAccess.ProtocolOf(inbound),
-            link?.Port.ToString(CultureInfo.InvariantCulture) ?? $"{inbound["port"] ?? inbound["listen"]}",
+            inbound.Name,
+            inbound.Protocol,
+            link?.Port.ToString(CultureInfo.InvariantCulture) ?? inbound.PortOrSocket,
             link?.Network,
             link?.Security is "none" ? null : link?.Security,
             [.. ClientApps.For(system: null, links).Select(app => app.Name)],
             [.. servers[ServiceState.Up]],
             [.. servers[ServiceState.Down]],
-            InboundParser.SeatsOf(inbound).Any() ? [.. ClientPath.Of(inbound).Select(path => StatusOf(inbound, path, fleet))] : []
+            inbound.Seats.Any() ? [.. ClientPath.Of(inbound).Select(path => StatusOf(inbound, path, fleet))] : []
         );
     }
 
-    private ClientPathStatus StatusOf(JsonObject inbound, ClientPath path, FleetData fleet)
+    private ClientPathStatus StatusOf(Inbound inbound, ClientPath path, FleetData fleet)
     {
         (ClientServer? entry, VpnFeature link) = LinkOf(inbound, path);
         if (entry is null)

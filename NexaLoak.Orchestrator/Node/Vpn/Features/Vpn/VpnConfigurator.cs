@@ -37,6 +37,7 @@ internal sealed class VpnConfigurator(
     {
         BeforeSiteRoutes,
         BeforeTuning,
+        BeforeAllSpellings,
         Current,
     }
 
@@ -93,8 +94,14 @@ internal sealed class VpnConfigurator(
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
     public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null)
     {
+        if (TryKeep(Generation.Current) is { } running)
+        {
+            adopted!.Omitted = [];
+            return running;
+        }
+
         // An upgrade must not disconnect users, so an engine of an earlier release keeps its config until that changes for another reason.
-        return TryKeep(Generation.Current) ?? TryKeep(Generation.BeforeTuning) ?? TryKeep(Generation.BeforeSiteRoutes)
+        return TryKeep(Generation.BeforeAllSpellings) ?? TryKeep(Generation.BeforeTuning) ?? TryKeep(Generation.BeforeSiteRoutes)
             ?? Build(document, inside, fleet, kind ?? engines.Kind, Generation.Current);
 
         string? TryKeep(Generation generation) => adopted?.TryKeep(
@@ -112,6 +119,7 @@ internal sealed class VpnConfigurator(
     private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind, Generation generation)
     {
         bool hasReleasedRoutes = generation is Generation.BeforeSiteRoutes;
+        IReadOnlyList<string> omitted = generation is Generation.Current ? [] : adopted!.Omitted;
         JsonObject root = Fill(document, fleet);
         CertificateList.Expand(root, certificate, NamesIn(fleet)[0]);
         if (HidesSite(fleet))
@@ -129,7 +137,7 @@ internal sealed class VpnConfigurator(
         }
 
         SiteRoute route = hasReleasedRoutes ? RouteToSite(root, fleet) with { MayConnect = _ => false } : RouteToSite(root, fleet);
-        JsonObject[] beforeSite = hasReleasedRoutes ? [] : [.. root.Items("inbounds").OfType<JsonObject>().Where(SiteInbounds.FallsBack)];
+        string[] beforeSite = hasReleasedRoutes ? [] : [.. root.Inbounds.Where(SiteInbounds.FallsBack).Select(inbound => inbound.Tag)];
         var names = new SiteNames(NamesIn(fleet), HidesSite(fleet), admin?.Provide(fleet) ?? "");
         SiteMerger.Add(root, site with { Domain = NamesIn(fleet)[0] }, fleet.Bans.Page, certificate, names);
         UserSeat.SetApart(root);
@@ -139,10 +147,13 @@ internal sealed class VpnConfigurator(
         GeoFolder.Mark(root, settings.Run is VpnRun.Child ? document.Inputs.Files : []);
         UserRules.Translate(root, document.Inputs.Users, kind);
         Sniffing.Adapt(root, kind);
-        if (kind is EngineKind.Xray && generation is Generation.Current && seats.Length > 0)
+        if (kind is EngineKind.Xray && generation > Generation.BeforeTuning && seats.Length > 0)
         {
             SendQueue.Limit(root);
-            ProbeRoute.Add(root);
+            if (!omitted.Contains(ProbeRoute.Tag))
+            {
+                ProbeRoute.Add(root);
+            }
         }
 
         ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(site.LocalId), route);
@@ -152,13 +163,13 @@ internal sealed class VpnConfigurator(
             EngineApi.Open(root, site.UsersSocket);
             ProbeRoute.AddRelay(root, seats, site);
             AccessLog.Enable(root);
-            FallbackAddresses.Pass(root, seats, kind);
+            FallbackAddresses.Pass(root, [.. seats.Except(omitted)], kind);
         }
 
         if (site.GateSocket.Length > 0)
         {
             // The site outlives the node, so nothing of the node may stand in front of it.
-            GateFallback.Add(root, [.. seats.Where(tag => beforeSite.All(inbound => inbound.Text("tag") != tag))], site.GateSocket);
+            GateFallback.Add(root, [.. seats.Except(beforeSite)], site.GateSocket);
         }
 
         FleetOptions.Remove(root);

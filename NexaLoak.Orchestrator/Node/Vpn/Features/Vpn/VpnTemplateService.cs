@@ -143,14 +143,14 @@ internal sealed class VpnTemplateService(
         }
 
         JsonObject root = document.ToJson();
-        if (FleetOptions.Find(root, "failover") is not null || root.Items("inbounds").OfType<JsonObject>().Any(NeedsThisVersion))
+        if (FleetOptions.Find(root, "failover") is not null || root.Inbounds.Any(NeedsThisVersion))
         {
             // Earlier versions refuse such a config, and could not even write subscriptions for it.
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
         }
 
         if (
-            root.Items("inbounds").OfType<JsonObject>().Any(NeedsVersion6)
+            root.Inbounds.Any(NeedsVersion6)
             || FleetOptions.Find(root, PanelUrls.Key) is not null
             || Placeholders.In(text).Any(name => Placeholders.GroupIn(name) is [FleetUser.Outside, ..])
         )
@@ -182,12 +182,13 @@ internal sealed class VpnTemplateService(
 
     private static string? JoinWarnings(string?[] warnings) => string.Join(" Also, ", warnings.OfType<string>()).NullIfEmpty();
 
-    private static bool NeedsVersion6(JsonObject inbound) =>
-        FleetOptions.Find(inbound, ClientPath.Key) is not null
-        || (Shadowsocks2022.CipherOf(inbound).Length > 0 && InboundParser.SeatsOf(inbound).Any());
+    private static bool NeedsVersion6(Inbound inbound) =>
+        FleetOptions.Find(inbound.Json, ClientPath.Key) is not null
+        || (Shadowsocks2022.CipherOf(inbound).Length > 0 && inbound.Seats.Any());
 
-    private static bool NeedsThisVersion(JsonObject inbound) =>
-        (FleetOptions.Find(inbound, "reserve") ?? FleetOptions.Find(inbound, "site")) is not null || HysteriaInbounds.IsForUsers(inbound);
+    private static bool NeedsThisVersion(Inbound inbound) =>
+        (FleetOptions.Find(inbound.Json, "reserve") ?? FleetOptions.Find(inbound.Json, "site")) is not null
+        || HysteriaInbounds.IsForUsers(inbound.Json);
 
     private async Task<VpnTemplateUpdateResponse> TestAsync(OperatorDocument document, CancellationToken cancellationToken)
     {

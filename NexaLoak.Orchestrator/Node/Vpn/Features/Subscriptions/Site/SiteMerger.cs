@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -9,7 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 /// <summary>Connects the inbounds that name <c>${site}</c> to the node's site, and adds the site's settings to the config.</summary>
 internal static class SiteMerger
 {
-    private const string Placeholder = RealityTarget.OwnSite;
+    private const string Placeholder = Inbound.OwnSite;
 
     /// <summary>Changes a config in place; one that does not use the site stays as it is.</summary>
     /// <param name="root">The config, with all other placeholders filled in.</param>
@@ -21,19 +20,19 @@ internal static class SiteMerger
     public static void Add(JsonObject root, VpnSite server, string page, CertificateFile certificate, SiteNames names)
     {
         var options = SiteOptions.Read(root, server.Domain);
-        JsonObject[] inbounds = [.. root.Items("inbounds").OfType<JsonObject>()];
-        JsonObject[] targets = [.. inbounds.Where(SiteInbounds.ForwardsTls).Select(SecurityReader.SettingsOf)];
+        Inbound[] inbounds = [.. root.Inbounds];
+        Inbound[] targets = [.. inbounds.Where(SiteInbounds.ForwardsTls)];
         SharedPort? shared = Share([.. inbounds.Where(SiteInbounds.SharesPort)], names);
-        JsonObject[] fronts = server.SiteSocket.Length > 0 ? [.. inbounds.Where(SiteInbounds.FallsBack)] : [];
+        Inbound[] fronts = server.SiteSocket.Length > 0 ? [.. inbounds.Where(SiteInbounds.FallsBack)] : [];
         Array.ForEach(fronts, inbound => PrepareFront(inbound, names.AdminCertificate));
         JsonObject[] fallbacks = [.. inbounds.SelectMany(FallbacksToSite)];
-        foreach (JsonObject inbound in inbounds.Where(inbound => PageFallback.IsTls(inbound) && FallbacksToSite(inbound).Any()))
+        foreach (Inbound inbound in inbounds.Where(inbound => inbound.IsTls && FallbacksToSite(inbound).Any()))
         {
             // Fallbacks by path need HTTP/1.1, so HTTP/2 is offered only by choice.
-            inbound.Part("streamSettings").Part("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
+            inbound.EditStream("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
         }
 
-        Array.ForEach(targets, reality => Connect(reality, TargetKey(reality), server.SiteSocket));
+        Array.ForEach(targets, inbound => Connect(inbound.SecuritySettings, inbound.TargetKey, server.SiteSocket));
         Array.ForEach(fallbacks, fallback => Connect(fallback, "dest", server.SiteHttpSocket));
         RefuseOtherUses(root);
         bool servesTls = targets.Length > 0 || options.Port > 0;
@@ -53,32 +52,32 @@ internal static class SiteMerger
     }
 
     // An inbound that ends TLS in front of the site does so for the admin name too.
-    private static void PrepareFront(JsonObject inbound, string adminCertificate)
+    private static void PrepareFront(Inbound inbound, string adminCertificate)
     {
         if (SiteInbounds.FallbackFor(inbound, alpn: "") is null)
         {
-            inbound.Part("settings").Items("fallbacks").Add((JsonNode)new JsonObject { ["dest"] = Placeholder });
+            inbound.Json.Part("settings").Items("fallbacks").Add((JsonNode)new JsonObject { ["dest"] = Placeholder });
         }
 
         if (adminCertificate.Length > 0)
         {
             var entry = new JsonObject { ["certificateFile"] = adminCertificate, ["keyFile"] = adminCertificate };
-            inbound.Part("streamSettings").Part("tlsSettings").Items("certificates").Add((JsonNode)entry);
+            inbound.EditStream("tlsSettings").Items("certificates").Add((JsonNode)entry);
         }
     }
 
-    private static SharedPort? Share(JsonObject[] inbounds, SiteNames names)
+    private static SharedPort? Share(Inbound[] inbounds, SiteNames names)
     {
         if (inbounds.Length == 0)
         {
             return null;
         }
 
-        string target = RealityTarget.Of(inbounds[0])!;
+        string target = inbounds[0].Target!;
         if (
             !Uri.TryCreate($"tcp://{target}", UriKind.Absolute, out Uri? url)
             || url is not { Port: > 0, PathAndQuery: "/", UserInfo: "" }
-            || inbounds.Any(one => RealityTarget.Of(one) != target || $"{SecurityReader.SettingsOf(one)["xver"]}" is not ("" or "0"))
+            || inbounds.Any(one => one.Target != target || new Front(one, one.SecuritySettings).SendsProxyProtocol)
         )
         {
             throw new OperatorException(
@@ -87,15 +86,12 @@ internal static class SiteMerger
             );
         }
 
-        Array.ForEach(inbounds, inbound => SecurityReader.SettingsOf(inbound)[RealityTarget.OperatorsKey] = target);
+        Array.ForEach(inbounds, inbound => inbound.SecuritySettings[Inbound.OperatorsTarget] = target);
         return new SharedPort(url.IdnHost, url.Port, [.. names.Served], names.IsHidden);
     }
 
-    // Xray prefers the newer name.
-    private static string TargetKey(JsonObject reality) => reality["target"] is null ? "dest" : "target";
-
-    private static IEnumerable<JsonObject> FallbacksToSite(JsonObject inbound) =>
-        Fallbacks.Of(inbound).Where(fallback => fallback.Text("dest") == Placeholder);
+    private static IEnumerable<JsonObject> FallbacksToSite(Inbound inbound) =>
+        inbound.Fallbacks.Where(fallback => fallback.Text("dest") == Placeholder);
 
     private static void Connect(JsonObject fields, string key, string socket)
     {

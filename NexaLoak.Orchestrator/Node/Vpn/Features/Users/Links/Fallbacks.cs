@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Users.Links;
@@ -9,30 +10,15 @@ internal static class Fallbacks
     // The engines look for the end of the path in the first 64 bytes of "GET /path ".
     private const int MaxPathLength = 59;
 
-    /// <summary>An inbound's fallbacks.</summary>
-    public static IEnumerable<JsonObject> Of(JsonObject inbound) =>
-        ((inbound["settings"] as JsonObject)?["fallbacks"] as JsonArray ?? []).OfType<JsonObject>();
-
-    /// <summary>Whether a fallback's <c>dest</c> or a REALITY <c>target</c> is where an inbound listens.</summary>
-    public static bool LeadsTo(JsonNode? destination, JsonObject inbound)
-    {
-        string listen = inbound.Text("listen") ?? "";
-        string port = inbound["port"]?.ToString() ?? "";
-        string[] places = listen is ['/' or '@', ..]
-            ? [listen.Split(',')[0]]
-            : [port, $"127.0.0.1:{port}", $"localhost:{port}", $"[::1]:{port}", $"{listen}:{port}"];
-        return destination?.ToString() is { Length: > 0 } place && places.Contains(place);
-    }
-
     /// <summary>Adapts an entry so that the outer inbound selects a fallback.</summary>
     /// <param name="server">The inner inbound's transport, with the outer inbound's security.</param>
     /// <param name="outer">The inbound with the fallback.</param>
     /// <param name="fallback">The fallback.</param>
     /// <exception cref="NotSupportedException">No client gets there.</exception>
-    public static ClientServer Select(ClientServer server, JsonObject outer, JsonObject fallback)
+    public static ClientServer Select(ClientServer server, Inbound outer, JsonObject fallback)
     {
-        IReadOnlyList<string> offered = SecurityReader.SettingsOf(outer).List("alpn") ?? [];
-        bool isTls = SecurityReader.SecurityOf(outer) == "tls";
+        IReadOnlyList<string> offered = outer.SecuritySettings.List("alpn") ?? [];
+        bool isTls = outer.IsTls;
         if (server.IsDatagram)
         {
             throw new NotSupportedException("a fallback cannot carry a UDP transport. Give the inbound a public port");
@@ -46,16 +32,13 @@ internal static class Fallbacks
             );
         }
 
-        if (Field(fallback, "name") is { Length: > 0 } name && SecurityReader.SecurityOf(outer) != "none")
+        if (Field(fallback, "name") is { Length: > 0 } name && outer.Security != "none")
         {
             server = server with
             {
                 ServerName = isTls
                     ? name
-                    : SecurityReader
-                        .SettingsOf(outer)
-                        .List("serverNames")
-                        ?.FirstOrDefault(one => one.Contains(name, StringComparison.Ordinal))
+                    : outer.SecuritySettings.List("serverNames")?.FirstOrDefault(one => one.Contains(name, StringComparison.Ordinal))
                         ?? server.ServerName,
             };
         }
@@ -71,8 +54,8 @@ internal static class Fallbacks
         }
 
         string path = server.Network is "ws" or "httpupgrade" || server.HeaderType == "http" ? $"/{server.BarePath.TrimStart('/')}" : "";
-        JsonObject? chosen = Of(outer)
-            .Where(one => server.ServerName.Contains(Field(one, "name"), StringComparison.OrdinalIgnoreCase))
+        JsonObject? chosen = outer
+            .Fallbacks.Where(one => server.ServerName.Contains(Field(one, "name"), StringComparison.OrdinalIgnoreCase))
             .Where(one => Field(one, "alpn") is var wanted && (wanted.Length == 0 || wanted == alpn))
             .Where(one => Field(one, "path") is var wanted && (wanted.Length == 0 || (wanted == path && path.Length <= MaxPathLength)))
             .OrderBy(one => (Field(one, "name").Length, Field(one, "alpn").Length, Field(one, "path").Length))

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Users.Links;
@@ -16,10 +17,10 @@ internal static class Fingerprints
     [Default, Alternative, "safari", "ios", "edge", "qq", "android", "360", "random", "randomized"];
 
     /// <summary>The one in an inbound's TLS or REALITY settings, also where 3x-ui keeps it; <c>null</c> for none.</summary>
-    public static string? In(JsonObject inbound)
+    public static string? In(Inbound inbound)
     {
-        JsonObject settings = SecurityReader.SettingsOf(inbound);
-        string?[] names = [settings.Text("fingerprint"), (settings["settings"] as JsonObject)?.Text("fingerprint")];
+        JsonObject settings = inbound.SecuritySettings;
+        string?[] names = [settings.Text("fingerprint"), settings.Section("settings").Text("fingerprint")];
         return Array.Find(names, name => !string.IsNullOrEmpty(name))?.ToLowerInvariant();
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Users.Links;
 
@@ -6,4 +7,4 @@ namespace NexaLoak.Orchestrator.Features.Users.Links;
 /// <param name="Server">The client's settings, without the listener's address and port.</param>
 /// <param name="Listener">The inbound that accepts the connection: the same one, or one that forwards to it.</param>
 /// <param name="Obstacle">Why an inbound that forwards to it cannot be used; <c>null</c> if there is no such reason.</param>
-internal sealed record InboundRoute(ClientServer Server, JsonObject Listener, string? Obstacle = null);
+internal sealed record InboundRoute(ClientServer Server, Inbound Listener, string? Obstacle = null);

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 
@@ -31,9 +32,9 @@ internal static class LinkRules
     };
 
     /// <summary>Why the engine cannot serve the fleet's users through a client of an inbound; <c>null</c> if it can.</summary>
-    public static string? WhyNoAccount(JsonObject inbound, JsonObject client, ServerEngine engine)
+    public static string? WhyNoAccount(Inbound inbound, JsonObject client, ServerEngine engine)
     {
-        string protocol = CheckAccess.ProtocolOf(inbound);
+        string protocol = inbound.Protocol;
         string key = UserSeat.KeyOf(protocol);
         return protocol switch
         {
@@ -43,7 +44,7 @@ internal static class LinkRules
             _ when client.Text(key)?.StartsWith("${", StringComparison.Ordinal) != true => $"${{user}} must be the client's \"{key}\"",
 
             // Xray's test of the config misses these, and the engine then fails to start.
-            "hysteria" when TransportReader.NetworkOf(inbound) != "hysteria" || SecurityReader.SecurityOf(inbound) != "tls" =>
+            "hysteria" when inbound.Transport.Name != "hysteria" || !inbound.IsTls =>
                 "Hysteria2 needs \"network\": \"hysteria\" and \"security\": \"tls\" in streamSettings",
             "hysteria" when TransportReader.SalamanderPasswordOf(inbound) is { Length: < MinSalamanderLength } =>
                 $"Salamander needs a password of at least {MinSalamanderLength} characters",
@@ -58,38 +59,34 @@ internal static class LinkRules
 
     /// <summary>Checks the protocol and the client.</summary>
     /// <exception cref="NotSupportedException">They cannot work.</exception>
-    public static void CheckAccount(JsonObject inbound, JsonObject client, ServerEngine engine) =>
+    public static void CheckAccount(Inbound inbound, JsonObject client, ServerEngine engine) =>
         Refuse(WhyNoAccount(inbound, client, engine));
 
     /// <summary>Checks a finished entry.</summary>
     /// <exception cref="NotSupportedException">It may not work.</exception>
-    public static void Check(ClientServer server, JsonObject root, JsonObject inbound, JsonObject listener, ServerEngine engine)
+    public static void Check(ClientServer server, Inbound inbound, Inbound listener, ServerEngine engine)
     {
         if (server.Network != "xhttp")
         {
             Refuse(
                 TransportKeys.TryGetValue(server.Network, out string? keys)
-                    ? UnknownKey(TransportReader.SettingsOf(root, inbound), keys)
+                    ? UnknownKey(inbound.TransportSettings, keys)
                     : $"the transport '{FleetRules.ToText(server.Network)}' is not supported"
             );
         }
 
-        foreach (JsonObject part in (JsonObject[])[inbound, listener])
+        foreach (Inbound part in (Inbound[])[inbound, listener])
         {
-            JsonObject security = SecurityReader.SettingsOf(part);
-            Refuse(UnknownKey(TransportReader.StreamOf(part), StreamKeys));
-            Refuse(SecurityReader.SecurityOf(part) == "reality" ? UnknownKey(security, RealityKeys) : null);
+            JsonObject security = part.SecuritySettings;
+            Refuse(UnknownKey(part.Stream, StreamKeys));
+            Refuse(part.Security == "reality" ? UnknownKey(security, RealityKeys) : null);
             Refuse(security["verifyClientCertificate"]?.ToString() == "true" ? "a link cannot carry a client certificate" : null);
         }
 
         Refuse(UnknownMask(server));
         Refuse(WhyUnusable(server, engine));
         Refuse(
-            server.Protocol == "shadowsocks"
-            && (inbound["settings"] as JsonObject)?.List("network") is { } networks
-            && !networks.Contains("tcp", StringComparer.OrdinalIgnoreCase)
-                ? "apps need TCP. Set \"network\": \"tcp,udp\""
-                : null
+            server.Protocol == "shadowsocks" && !inbound.Networks.Contains("tcp") ? "apps need TCP. Set \"network\": \"tcp,udp\"" : null
         );
         Refuse(
             !ClientCore.All.Any(core => core.CanUse(server)) && server.MaxClientVersion is not null
@@ -98,7 +95,7 @@ internal static class LinkRules
         );
     }
 
-    private static string? WhyNo2022Account(JsonObject inbound, JsonObject client, string cipher) =>
+    private static string? WhyNo2022Account(Inbound inbound, JsonObject client, string cipher) =>
         !Shadowsocks2022.HasUsers(cipher) ? "Shadowsocks 2022 has users only with 2022-blake3-aes-128-gcm or 2022-blake3-aes-256-gcm"
         : Shadowsocks2022.ServerKeyOf(inbound) is null
             ? "Shadowsocks 2022 needs a server key as the password of its settings. Create one with 'openssl rand -base64 32'"

@@ -68,8 +68,7 @@ internal static class PathSettings
             { Fingerprint: { } name } when Fingerprints.FlawOf(name, entry) is { } flaw => $"the fingerprint {name} {flaw}. Choose another",
             { Fragment.IsTooSlow: true } =>
                 $"with this fragment, a handshake would take more than {TlsFragment.MaxSeconds} s. Choose larger pieces or shorter pauses",
-            { Host: not null }
-            or { Path: not null } when entry is { Network: "tcp" or "kcp" or "quic" or "hysteria", HeaderType: not "http" } =>
+            { Host: not null } or { Path: not null } when entry.HeaderType != "http" && !Transport.Named(entry.Network).IsHttp =>
                 "this transport sends no HTTP request. Remove \"host\" and \"path\"",
             _ => null,
         };

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Users.Links;
@@ -10,21 +11,13 @@ internal static class SecurityReader
     private static readonly Version FirstWithDefaultMinimum = new(26, 7, 11);
     private static readonly Version DefaultMinimum = new(26, 3, 27);
 
-    /// <summary><c>none</c>, <c>tls</c>, <c>reality</c>, or whatever else the inbound names.</summary>
-    public static string SecurityOf(JsonObject inbound) =>
-        TransportReader.StreamOf(inbound).Text("security") is { Length: > 0 } security ? security.ToLowerInvariant() : "none";
-
-    /// <summary>The settings of that security; empty if there are none.</summary>
-    public static JsonObject SettingsOf(JsonObject inbound) =>
-        TransportReader.StreamOf(inbound)[$"{SecurityOf(inbound)}Settings"] as JsonObject ?? [];
-
     /// <summary>Adds the security of the inbound that does the handshake to an entry that has its transport.</summary>
     /// <exception cref="NotSupportedException">The security is unknown.</exception>
     /// <exception cref="OperatorException">The REALITY key is invalid.</exception>
-    public static ClientServer Read(ClientServer server, JsonObject inbound, string domain, ServerEngine engine)
+    public static ClientServer Read(ClientServer server, Inbound inbound, string domain, ServerEngine engine)
     {
-        JsonObject settings = SettingsOf(inbound);
-        server = SecurityOf(inbound) switch
+        JsonObject settings = inbound.SecuritySettings;
+        server = inbound.Security switch
         {
             "none" => server,
             "tls" => WithTls(server, settings.Text("serverName") is { Length: > 0 } name ? name : domain, settings.List("alpn") ?? []),

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Users.Links;
@@ -18,16 +19,11 @@ internal static class Shadowsocks2022
     public static bool HasUsers(string cipher) => KeyBytes(cipher) > 0;
 
     /// <summary>The cipher of an inbound; empty unless it is one of Shadowsocks 2022.</summary>
-    public static string CipherOf(JsonObject inbound) =>
-        CheckAccess.ProtocolOf(inbound) == "shadowsocks"
-        && (inbound["settings"] as JsonObject)?.Text("method") is { } cipher
-        && IsCipher(cipher)
-            ? cipher
-            : "";
+    public static string CipherOf(Inbound inbound) =>
+        inbound.Protocol == "shadowsocks" && inbound.Settings.Text("method") is { } cipher && IsCipher(cipher) ? cipher : "";
 
     /// <summary>The server key of an inbound with users; <c>null</c> if it has no valid one.</summary>
-    public static string? ServerKeyOf(JsonObject inbound) =>
-        Normalize((inbound["settings"] as JsonObject)?.Text("password") ?? "", CipherOf(inbound));
+    public static string? ServerKeyOf(Inbound inbound) => Normalize(inbound.Settings.Text("password") ?? "", CipherOf(inbound));
 
     /// <summary>A key as Xray reads it, which shortens a longer one that other apps would refuse; <c>null</c> for an invalid one.</summary>
     public static string? Normalize(string key, string cipher) =>

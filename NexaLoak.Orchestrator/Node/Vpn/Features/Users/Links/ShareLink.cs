@@ -56,7 +56,7 @@ internal static class ShareLink
             Cipher = Shadowsocks2022.IsCipher(account[0]) ? account[0] : ShadowsocksCiphers.Find(account[0])?.Name ?? "",
             Flow = Get("flow"),
             Encryption = Get("encryption", "none"),
-            Network = TransportReader.NameOf(Get("type")),
+            Network = Transport.Named(Get("type")).Name,
             HeaderType = Get("headerType"),
             Path = Get("path"),
             RequestHost = Get("host", Get("authority")),
@@ -95,7 +95,7 @@ internal static class ShareLink
 
     private static ClientServer FromVmess(JsonElement fields)
     {
-        string network = TransportReader.NameOf(Get("net"));
+        string network = Transport.Named(Get("net")).Name;
         return new ClientServer
         {
             Title = Get("ps"),

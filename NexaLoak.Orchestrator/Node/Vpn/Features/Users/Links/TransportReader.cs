@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Users.Links;
@@ -21,56 +22,18 @@ internal static class TransportReader
         "serverMaxHeaderBytes",
     };
 
-    /// <summary>The transport's name in links.</summary>
-    public static string NetworkOf(JsonObject inbound) => NameOf(StreamOf(inbound).Text("network"));
-
-    /// <summary>The name in links for any spelling of a transport.</summary>
-    public static string NameOf(string? network) =>
-        network?.ToLowerInvariant() switch
-        {
-            null or "" or "raw" => "tcp",
-            "websocket" => "ws",
-            "splithttp" => "xhttp",
-            "mkcp" => "kcp",
-            "h2" => "http",
-            "gun" => "grpc",
-            var other => other,
-        };
-
-    /// <summary>An inbound's <c>streamSettings</c>; empty if it has none.</summary>
-    public static JsonObject StreamOf(JsonObject inbound) => inbound["streamSettings"] as JsonObject ?? [];
-
-    /// <summary>The settings of an inbound's transport. V2Ray has defaults for them at the top level.</summary>
-    public static JsonObject SettingsOf(JsonObject root, JsonObject inbound)
-    {
-        string[] keys = NetworkOf(inbound) switch
-        {
-            "xhttp" => ["xhttpSettings", "splithttpSettings"],
-            "grpc" => ["grpcSettings", "gunSettings"],
-            var network => [$"{network}Settings"],
-        };
-        JsonObject?[] places = [StreamOf(inbound), root["transport"] as JsonObject];
-        return places.SelectMany(place => keys.Select(key => place?[key])).OfType<JsonObject>().FirstOrDefault() ?? [];
-    }
-
-    /// <summary>Whether an inbound expects the PROXY protocol.</summary>
-    public static bool ExpectsProxyHeader(JsonObject root, JsonObject inbound) =>
-        SettingsOf(root, inbound)["acceptProxyProtocol"]?.ToString() == "true"
-        || (StreamOf(inbound)["sockopt"] as JsonObject)?["acceptProxyProtocol"]?.ToString() == "true";
-
     /// <summary>Adds the transport to an entry. <see cref="LinkRules"/> decides whether that is all there is to know.</summary>
-    public static ClientServer Read(ClientServer server, JsonObject root, JsonObject inbound, ServerEngine engine)
+    public static ClientServer Read(ClientServer server, Inbound inbound, ServerEngine engine)
     {
-        JsonObject settings = SettingsOf(root, inbound);
-        JsonObject header = settings["header"] as JsonObject ?? [];
-        string headerType = header.Text("type")?.ToLowerInvariant() is { } type and not "none" ? type : "";
+        JsonObject settings = inbound.TransportSettings;
+        string headerType = inbound.HeaderType;
         string path = settings.Text("path") ?? "";
         string host = settings.Text("host") is { Length: > 0 } named ? named : HostHeader(settings);
-        string network = NetworkOf(inbound);
+        string network = inbound.Transport.Name;
         server = server with { Network = network, FinalMask = engine.IsXray ? MasksOf(inbound, network) : "" };
         return network switch
         {
-            "tcp" when headerType == "http" => WithRequest(server, header["request"] as JsonObject ?? []),
+            "tcp" when headerType == "http" => WithRequest(server, settings.Section("header").Section("request")),
             "ws" or "httpupgrade" => server with { Path = path, RequestHost = host },
             "xhttp" => server with { Path = path, RequestHost = host, Mode = settings.Text("mode") ?? "", Extra = ExtraOf(settings) },
             "http" => server with { Path = path, RequestHost = settings.List("host") is [var first, ..] ? first : "" },
@@ -83,9 +46,9 @@ internal static class TransportReader
     }
 
     /// <summary>The password of an inbound's only mask, if that is the Salamander that all Hysteria2 clients have.</summary>
-    public static string? SalamanderPasswordOf(JsonObject inbound) =>
-        (StreamOf(inbound)["finalmask"] as JsonObject)?["udp"] is JsonArray and [JsonObject mask]
-        && "salamander".Equals(mask.Text("type"), StringComparison.OrdinalIgnoreCase)
+    public static string? SalamanderPasswordOf(Inbound inbound) =>
+        inbound.Stream.Section("finalmask")["udp"] is JsonArray and [JsonObject mask]
+        && mask.Keyword("type") == "salamander"
         && mask["settings"] is JsonObject { Count: 1 } settings
             ? settings.Text("password")
             : null;
@@ -111,8 +74,7 @@ internal static class TransportReader
         };
     }
 
-    private static string HostHeader(JsonObject settings) =>
-        (settings["headers"] as JsonObject)?.List("Host") is [var host, ..] ? host : "";
+    private static string HostHeader(JsonObject settings) => settings.Section("headers").List("Host") is [var host, ..] ? host : "";
 
     // Both ends read the same keys, so a copy also covers those of later versions. Xray ignores the keys beside "extra".
     private static string ExtraOf(JsonObject settings)
@@ -126,12 +88,12 @@ internal static class TransportReader
     }
 
     // Without a mask Xray's mKCP differs from V2Ray's, which is what a link without this parameter means.
-    private static string MasksOf(JsonObject inbound, string network)
+    private static string MasksOf(Inbound inbound, string network)
     {
         var masks = new JsonObject();
         foreach (string key in (string[])["tcp", "udp"])
         {
-            if ((StreamOf(inbound)["finalmask"] as JsonObject)?[key] is JsonArray { Count: > 0 } list)
+            if (inbound.Stream.Section("finalmask")[key] is JsonArray { Count: > 0 } list)
             {
                 masks[key] = list.DeepClone();
             }

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -11,11 +10,10 @@ internal static class CertificateItems
     private const string SourceKey = "source";
 
     /// <summary>Those that an inbound presents to clients.</summary>
-    public static IReadOnlyList<JsonObject> Of(JsonObject inbound) =>
-        [.. (SecurityReader.SettingsOf(inbound)["certificates"] as JsonArray ?? []).OfType<JsonObject>().Where(IsPresented)];
+    public static IReadOnlyList<JsonObject> Of(Inbound inbound) => [.. inbound.SecuritySettings.Objects("certificates").Where(IsPresented)];
 
     /// <summary>Whether an item is a server's certificate, and not that of a CA.</summary>
-    public static bool IsPresented(JsonObject item) => item.Text("usage")?.ToLowerInvariant() is not ("verify" or "issue");
+    public static bool IsPresented(JsonObject item) => item.Keyword("usage") is not ("verify" or "issue");
 
     /// <summary>The chain that is written into an item; empty if the item names a file.</summary>
     public static string InlineChain(JsonObject item) =>

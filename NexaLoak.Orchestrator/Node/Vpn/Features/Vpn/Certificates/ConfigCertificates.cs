@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
@@ -30,9 +30,8 @@ internal sealed class ConfigCertificates(VpnSite site, VpnSettings settings, IDo
             return [];
         }
 
-        return root.Items("inbounds")
-            .OfType<JsonObject>()
-            .Where(inbound => SecurityReader.SecurityOf(inbound) == "tls")
+        return root
+            .Inbounds.Where(inbound => inbound.IsTls)
             .SelectMany(In)
             .GroupBy(one => (one.Origin, one.Source, one.ExpiresUnixMs, string.Join(' ', one.Names)))
             .Select(same =>
@@ -45,11 +44,11 @@ internal sealed class ConfigCertificates(VpnSite site, VpnSettings settings, IDo
     }
 
     // Xray presents the first that has the client's server name, so a later one for the same names is never seen.
-    private IEnumerable<ServedCertificate> In(JsonObject inbound)
+    private IEnumerable<ServedCertificate> In(Inbound inbound)
     {
-        string port = Fill($"{inbound["port"]}");
+        string port = Fill(inbound.PortText);
         bool hasSite = SiteInbounds.FallsBack(inbound);
-        bool hasLinks = !hasSite || (inbound["settings"] as JsonObject)?["clients"] is JsonArray { Count: > 0 };
+        bool hasLinks = !hasSite || inbound.Settings["clients"] is JsonArray { Count: > 0 };
         IReadOnlyList<JsonObject> items = CertificateItems.Of(inbound);
         List<string> earlier = [];
         foreach (JsonObject item in items.Take(items.Count - items.Reverse().TakeWhile(IsFleets).Count()))
@@ -63,7 +62,7 @@ internal sealed class ConfigCertificates(VpnSite site, VpnSettings settings, IDo
                 earlier.AddRange(one.Names);
                 yield return one with
                 {
-                    Inbounds = hasLinks ? [FleetRules.ToText(inbound.Text("tag") ?? port)] : [],
+                    Inbounds = hasLinks ? [FleetRules.ToText(inbound.Tag.NullIfEmpty() ?? port)] : [],
                     SubscriptionPorts = hasSite ? [FleetRules.ToText(port)] : [],
                 };
             }

@@ -60,23 +60,23 @@ internal sealed record ClientPath
     public bool HasEndpoint => Port is not null || (Address ?? Security) is not null;
 
     /// <summary>The paths of a validated inbound, in their order. There is at least one.</summary>
-    public static ClientPath[] Of(JsonObject inbound) =>
+    public static ClientPath[] Of(Inbound inbound) =>
         [
             .. ItemsOf(inbound)
                 .Select(
                     (item, index) =>
                         Read(item) with
                         {
-                            Inbound = InboundReport.NameOf(inbound),
+                            Inbound = inbound.Name,
                             Number = index + 1,
-                            IsReserve = (item["reserve"] ?? FleetOptions.Find(inbound, "reserve"))?.ToString() == "true",
+                            IsReserve = (item["reserve"] ?? FleetOptions.Find(inbound.Json, "reserve"))?.ToString() == "true",
                         }
                 ),
         ];
 
     /// <summary>The same as the operator wrote them.</summary>
-    public static JsonObject[] ItemsOf(JsonObject inbound) =>
-        FleetOptions.Find(inbound, Key) is JsonArray list
+    public static JsonObject[] ItemsOf(Inbound inbound) =>
+        FleetOptions.Find(inbound.Json, Key) is JsonArray list
             ? [.. list.OfType<JsonObject>()]
             :
             [
@@ -84,8 +84,8 @@ internal sealed record ClientPath
             ];
 
     /// <summary>The option <c>public</c>, which holds defaults for all paths of an inbound; <c>null</c> if it is absent.</summary>
-    public static ClientPath? SharedBy(JsonObject inbound) =>
-        FleetOptions.Find(inbound, "public") is JsonObject item && Read(item) is var shared
+    public static ClientPath? SharedBy(Inbound inbound) =>
+        FleetOptions.Find(inbound.Json, "public") is JsonObject item && Read(item) is var shared
             ? shared with
             {
                 Port = shared.Port ?? HttpsPort,
@@ -93,8 +93,8 @@ internal sealed record ClientPath
             : null;
 
     /// <summary>The settings of the proxy on an inbound's first path; <c>null</c> if apps connect directly.</summary>
-    public static JsonObject? ProxyOf(JsonObject inbound) =>
-        FleetOptions.Find(inbound, "public") as JsonObject
+    public static JsonObject? ProxyOf(Inbound inbound) =>
+        FleetOptions.Find(inbound.Json, "public") as JsonObject
         ?? ItemsOf(inbound).Take(1).FirstOrDefault(item => (item["address"] ?? item["port"] ?? item["security"]) is not null);
 
     /// <summary>The path with a proxy's settings in place of those that it lacks.</summary>

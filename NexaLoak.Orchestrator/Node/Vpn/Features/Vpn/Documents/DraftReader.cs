@@ -68,16 +68,16 @@ internal sealed class DraftReader(
 
     /// <summary>A warning for each inbound whose links would name a host that the fleet's certificates do not cover.</summary>
     public static IEnumerable<string> WarnOfOtherNames(JsonObject root, string certificates) =>
-        from inbound in root.Items("inbounds").OfType<JsonObject>()
-        where certificates.Length > 0 && SecurityReader.SecurityOf(inbound) == "tls"
-        let tls = SecurityReader.SettingsOf(inbound)
+        from inbound in root.Inbounds
+        where certificates.Length > 0 && inbound.IsTls
+        let tls = inbound.SecuritySettings
         where tls["certificates"] is JsonArray and [JsonObject only] && only.Text("keyFile") == "${tls}"
         from name in ClientPath
             .Of(inbound)
             .Select(path => (path.Address ?? path.Security) is null ? path.ServerName : null)
             .Prepend(tls.Text("serverName"))
         where Uri.CheckHostName(name) is UriHostNameType.Dns && !DomainCertificates.Covers(certificates, name)
-        select $"apps will refuse the inbound {inbound["tag"]}, because the fleet has no certificate for its serverName. "
+        select $"apps will refuse the inbound {inbound.Tag}, because the fleet has no certificate for its serverName. "
             + $"Run 'nexaloak dns add {name}', or remove that setting.";
 
     private static string[] WarnOfLocalFiles(JsonObject root) =>

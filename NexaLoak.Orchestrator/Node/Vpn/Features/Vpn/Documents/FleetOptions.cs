@@ -5,7 +5,6 @@ using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Certificates;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
@@ -22,9 +21,6 @@ internal static class FleetOptions
     /// <summary>One setting of the config or of an inbound; <c>null</c> if it is absent.</summary>
     public static JsonNode? Find(JsonObject owner, string name) => (owner[Key] as JsonObject)?[name];
 
-    /// <summary>Whether apps are to use an inbound only when the others fail.</summary>
-    public static bool IsReserve(JsonObject inbound) => ClientPath.Of(inbound).All(path => path.IsReserve);
-
     /// <summary>The failover mode of a validated config.</summary>
     public static FailoverMode FailoverOf(JsonObject root) =>
         (string?)Find(root, "failover") == "fast" ? FailoverMode.Fast : FailoverMode.Economical;
@@ -33,9 +29,9 @@ internal static class FleetOptions
     public static void Remove(JsonObject root)
     {
         root.Remove(Key);
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        foreach (Inbound inbound in root.Inbounds)
         {
-            inbound.Remove(Key);
+            inbound.Json.Remove(Key);
             CertificateItems.Of(inbound).ToList().ForEach(item => item.Remove(Key));
         }
     }
@@ -63,10 +59,10 @@ internal static class FleetOptions
             }
         }
 
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        foreach (Inbound inbound in root.Inbounds)
         {
-            Fields(inbound[Key], [ClientPath.Key, "public", "reserve", "site"]);
-            if (inbound[Key] is JsonObject own)
+            Fields(inbound.Json[Key], [ClientPath.Key, "public", "reserve", "site"]);
+            if (inbound.Json[Key] is JsonObject own)
             {
                 Flag(own["reserve"]);
                 Flag(own["site"]);

@@ -6,24 +6,20 @@ using NexaLoak.Orchestrator.Fleet.Vpn;
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 /// <summary>
-/// Rewrites Xray's alternative key names to those that every engine version reads, so that the engine and all our readers agree.
+/// Rewrites Xray's alternative key names to those that every engine version reads, so that every engine runs what the view reads.
 /// </summary>
 internal static class InboundAliases
 {
     /// <summary>Changes a config in place.</summary>
     public static void Resolve(JsonObject root)
     {
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        foreach (Inbound inbound in root.Inbounds)
         {
-            if (inbound["streamSettings"] is JsonObject stream)
-            {
-                Rename(stream, "method", "network");
-                Rename(stream, "rawSettings", "tcpSettings");
-            }
+            Rename(inbound.Stream, "method", "network");
+            Rename(inbound.Stream, "rawSettings", "tcpSettings");
 
-            string protocol = CheckAccess.ProtocolOf(inbound);
-            bool hasClients = protocol is "vless" or "vmess" or "trojan" or "shadowsocks" || HysteriaInbounds.IsForUsers(inbound);
-            if (!hasClients || inbound["settings"] is not JsonObject settings)
+            (string protocol, JsonObject settings) = (inbound.Protocol, inbound.Settings);
+            if (protocol is not ("vless" or "vmess" or "trojan" or "shadowsocks") && !HysteriaInbounds.IsForUsers(inbound.Json))
             {
                 continue;
             }
@@ -59,7 +55,7 @@ internal static class InboundAliases
 
     private static void Inherit(JsonObject settings, string key)
     {
-        foreach (JsonObject client in (settings["clients"] as JsonArray ?? []).OfType<JsonObject>())
+        foreach (JsonObject client in settings.Objects("clients"))
         {
             if (string.IsNullOrEmpty(client.Text(key)) && settings.Text(key) is { Length: > 0 } value)
             {

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
@@ -17,22 +16,20 @@ internal static class InboundPorts
             + "Give one TCP inbound \"port\": \"${port}\".";
 
     /// <summary>Tells whether an inbound of the config listens on a port of <c>tcp</c> or <c>udp</c>.</summary>
-    public static Func<int, bool> In(JsonObject root, string network = "tcp")
+    public static Func<int, bool> In(JsonObject root, string network = "tcp") =>
+        Among([.. root.Inbounds.SelectMany(inbound => inbound.Ports).Where(range => range.Protocol == network)]);
+
+    /// <summary>The same for some ranges.</summary>
+    public static Func<int, bool> Among(PortRange[] ranges)
     {
-        (int? First, int? Last)[] ranges =
-        [
-            .. root.Items("inbounds").OfType<JsonObject>().Where(inbound => PublicPorts.NetworksOf(inbound).Contains(network))
-                .SelectMany(inbound => $"{inbound["port"]}".Split(',')).Select(range => range.Split('-'))
-                .Select(ends => (Parse(ends[0]), Parse(ends[^1]))),
-        ];
         return Contains;
 
         // It runs for each socket of the machine, so it allocates nothing.
         bool Contains(int port)
         {
-            foreach ((int? first, int? last) in ranges)
+            foreach (PortRange range in ranges)
             {
-                if (first <= port && port <= last)
+                if (range.Contains(port))
                 {
                     return true;
                 }
@@ -41,6 +38,4 @@ internal static class InboundPorts
             return false;
         }
     }
-
-    private static int? Parse(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : null;
 }

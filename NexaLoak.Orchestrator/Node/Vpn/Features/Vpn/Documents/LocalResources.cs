@@ -66,13 +66,13 @@ internal static partial class LocalResources
     [GeneratedRegex(@"\A@(xhttp|tls|tls-reserve)-\$\{node\}-\$\{port\}\z")]
     private static partial Regex PresetSocket();
 
-    [GeneratedRegex(@"\.(email|user)\z")]
+    [GeneratedRegex(@"\.(email|user)\z", RegexOptions.IgnoreCase)]
     private static partial Regex UserName();
 
     [GeneratedRegex(@"\[\d+\]")]
     private static partial Regex Index();
 
-    [GeneratedRegex(@"\.certificates\.(certificate|key)File\z")]
+    [GeneratedRegex(@"\.certificates\.(certificate|key)File\z", RegexOptions.IgnoreCase)]
     private static partial Regex Certificate();
 
     [GeneratedRegex(@"\A\$\.(log\.(access|error)|env|geodata)|\.(masterKeyLog|dsSettings\.path|dir)\z|File\z", RegexOptions.IgnoreCase)]
@@ -81,7 +81,8 @@ internal static partial class LocalResources
     [GeneratedRegex(
         @"\.((ws|xhttp|splithttp|httpupgrade|http)Settings|fallbacks|request)\.path\z"
             + @"|\A\$\.inbounds\.nexaloak\.paths\.(path|title)\z|\.certificates\.nexaloak\.source\z"
-            + @"|\.(password|publicKey|certificate|html|spiderX|serviceName|alpn|domains?)\z|\.headers(\.[\w-]+|\['[\w-]+'\])\z"
+            + @"|\.(password|publicKey|certificate|html|spiderX|serviceName|alpn|domains?)\z|\.headers(\.[\w-]+|\['[\w-]+'\])\z",
+        RegexOptions.IgnoreCase
     )]
     private static partial Regex NoFile();
 

@@ -59,7 +59,7 @@ internal sealed record OperatorDocument
     public static OperatorDocument ParseNew(string text, string source)
     {
         OperatorDocument document = Parse(text, source);
-        int count = document.ToJson()["inbounds"]!.AsArray().Count;
+        int count = document.ToJson().Inbounds.Count();
         return count <= MaxInbounds
             ? document
             : throw new OperatorException(

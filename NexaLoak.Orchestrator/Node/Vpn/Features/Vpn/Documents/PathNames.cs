@@ -1,7 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -12,7 +9,7 @@ internal static class PathNames
     /// <summary>Changes a config in place.</summary>
     public static void AddToReality(JsonObject root)
     {
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        foreach (Inbound inbound in root.Inbounds)
         {
             string[] names =
             [
@@ -23,9 +20,8 @@ internal static class PathNames
                 continue;
             }
 
-            IReadOnlyList<JsonObject> fronts =
-                SecurityReader.SecurityOf(inbound) == "none" ? InboundPath.Of(root, inbound).Listeners : [inbound];
-            foreach (JsonObject reality in fronts.Select(RealityKey.SettingsOf).OfType<JsonObject>())
+            IEnumerable<Inbound> fronts = inbound.Security == "none" ? inbound.Outermost : [inbound];
+            foreach (JsonObject reality in fronts.Select(front => front.Reality).OfType<JsonObject>())
             {
                 reality["serverNames"] = (reality.List("serverNames") ?? []).Union(names).ToJson();
             }

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -85,7 +84,7 @@ internal static partial class Placeholders
     public static void ExpandServerNames(JsonObject root, IReadOnlyList<string> names)
     {
         PathNames.AddToReality(root);
-        foreach (JsonObject reality in root.Items("inbounds").OfType<JsonObject>().Select(RealityKey.SettingsOf).OfType<JsonObject>())
+        foreach (JsonObject reality in root.Inbounds.Select(inbound => inbound.Reality).OfType<JsonObject>())
         {
             if (reality.List("serverNames") is { } listed && listed.Contains(DomainItem))
             {

@@ -14,7 +14,7 @@ internal static class UnknownTags
         // Reverse proxies, DNS, the API and loopback outbounds define tags too.
         HashSet<string> known = [.. root.Where(part => part.Value != root["routing"]).SelectMany(part => TagsIn(part.Value))];
         return (
-            from rule in ((root["routing"] as JsonObject)?["rules"] as JsonArray ?? []).OfType<JsonObject>()
+            from rule in root.RoutingRules
             from tag in (rule.List("inboundTag") ?? []).Append(rule.Text("outboundTag"))
             where tag is [_, ..] && !known.Contains(tag)
             let similar = known.FirstOrDefault(other => other.Equals(tag, StringComparison.OrdinalIgnoreCase))

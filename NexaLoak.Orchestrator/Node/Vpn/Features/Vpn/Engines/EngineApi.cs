@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
@@ -16,7 +17,7 @@ internal static class EngineApi
         File.Exists(file) && File.ReadLines(file).Any(line => line.Contains($"\"{Inbound}\"", StringComparison.Ordinal));
 
     /// <summary>Whether the engine of a configuration lists who has open requests. With Hysteria2, no socket shows that.</summary>
-    public static bool ListsOnlineUsers(JsonObject root) => root.Items("inbounds").Any(HysteriaInbounds.IsForUsers);
+    public static bool ListsOnlineUsers(JsonObject root) => root.Inbounds.Any(inbound => HysteriaInbounds.IsForUsers(inbound.Json));
 
     /// <summary>Adds the socket to a configuration.</summary>
     public static void Open(JsonObject root, string socket)
@@ -41,7 +42,7 @@ internal static class EngineApi
             }
         }
 
-        root.Items("inbounds").Add((JsonNode)new JsonObject
+        root.AddInbound(new JsonObject
         {
             ["tag"] = Inbound,
             ["listen"] = socket,
@@ -54,7 +55,7 @@ internal static class EngineApi
     }
 
     // The engines count for whole levels of users.
-    private static string[] LevelsIn(JsonObject root) => [.. root.Items("inbounds").OfType<JsonObject>()
-        .SelectMany(inbound => inbound["settings"] is JsonObject settings ? settings.Where(field => field.Value is JsonArray).SelectMany(field => field.Value!.AsArray()) : [])
+    private static string[] LevelsIn(JsonObject root) => [.. root.Inbounds
+        .SelectMany(inbound => inbound.Settings.SelectMany(field => field.Value as JsonArray ?? []))
         .OfType<JsonObject>().Select(client => client["level"]?.ToString() ?? "0").Append("0").Distinct()];
 }

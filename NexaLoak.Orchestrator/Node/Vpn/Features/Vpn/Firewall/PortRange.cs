@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Firewall;
 
-/// <summary>Ports that a firewall must let in.</summary>
+/// <summary>Ports of an inbound, or those that a firewall must let in.</summary>
 /// <param name="Protocol"><c>tcp</c> or <c>udp</c>.</param>
 /// <param name="First">The lowest port.</param>
 /// <param name="Last">The highest port.</param>
@@ -32,6 +32,8 @@ internal sealed record PortRange(string Protocol, int First, int Last)
                 .ThenBy(range => range.ToString(), StringComparer.Ordinal)
                 .Select(range => $"{range}\n")
         );
+
+    public bool Contains(int port) => First <= port && port <= Last;
 
     /// <summary>Such as <c>tcp 443</c> or <c>udp 1000-2000</c>.</summary>
     public override string ToString() =>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -25,36 +26,9 @@ internal static class PublicPorts
                 "address" => address,
                 _ => $"${{{name}}}",
             });
-        return root.Items("inbounds")
-            .OfType<JsonObject>()
-            .Where(IsPublic)
-            .SelectMany(inbound => NetworksOf(inbound).SelectMany(network => PortRange.Parse(network, $"{inbound["port"]}")))
-            .Concat(PortRange.Parse("tcp", $"{Section(Section(root, "nexaloak"), "site")["port"]}"));
+        return root
+            .Inbounds.Where(inbound => Protocols.Contains(inbound.Protocol) && inbound.Listener is { Address: not null, IsLocal: false })
+            .SelectMany(inbound => inbound.Ports)
+            .Concat(PortRange.Parse("tcp", $"{SiteOptions.PortIn(root)}"));
     }
-
-    private static bool IsPublic(JsonObject inbound) =>
-        Protocols.Contains(inbound.Text("protocol"), StringComparer.OrdinalIgnoreCase)
-        && (
-            inbound.Text("listen") is not { Length: > 0 } listen
-            || (IPAddress.TryParse(listen, out IPAddress? ip) && !IPAddress.IsLoopback(ip))
-        );
-
-    /// <summary>Whether an inbound listens on <c>tcp</c>, <c>udp</c> or both.</summary>
-    public static IEnumerable<string> NetworksOf(JsonObject inbound)
-    {
-        JsonObject stream = Section(inbound, "streamSettings");
-        string? protocol = inbound.Text("protocol")?.ToLowerInvariant();
-        string? transport = (stream.Text("method") ?? stream.Text("network"))?.ToLowerInvariant();
-        bool isHttp3 = transport is "xhttp" or "splithttp" && Section(stream, "tlsSettings").List("alpn") is ["h3"];
-        if (protocol is "wireguard" or "hysteria" || transport is "kcp" or "mkcp" or "quic" or "hysteria" || isHttp3)
-        {
-            return ["udp"];
-        }
-
-        return protocol is "shadowsocks" && Section(inbound, "settings").List("network") is { Count: > 0 } networks
-            ? networks.Select(network => network.ToLowerInvariant()).Intersect(["tcp", "udp"])
-            : ["tcp"];
-    }
-
-    private static JsonObject Section(JsonObject fields, string key) => fields[key] as JsonObject ?? [];
 }

@@ -39,10 +39,10 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnly
                 FleetOptions.Remove(root);
             }
 
-            var parser = new InboundParser(root, setup.Address, setup.Names[0], setup.Engine);
+            var parser = new InboundParser(setup.Address, setup.Names[0], setup.Engine);
             IEnumerable<WebPort> ports = setup.ServesSubscriptions ? WebPort.In(root, setup.Port, setup.Address) : [];
             return new AccessOffer(
-                [.. CheckAccess.UserInbounds(root).SelectMany(inbound => OfferedLink.In(inbound, parser))],
+                [.. root.UserInbounds.SelectMany(inbound => OfferedLink.In(inbound, parser))],
                 [.. ports.Where(port => port is { Port: > 0, IsPublic: true, HasSubscriptions: true }).Select(port => port.Port)]
             )
             {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -19,14 +20,15 @@ internal sealed record ClientRule(string Text, string Condition, bool BlocksEver
 
     /// <summary>Those of a config that may apply to the fleet's users.</summary>
     public static IEnumerable<ClientRule> In(JsonObject root) =>
-        from rule in root.Part("routing").Items("rules").OfType<JsonObject>()
+        from rule in root.RoutingRules
         let condition = Array.Find(ClientKeys, rule.ContainsKey)
         where condition is not null && !DestinationKeys.Any(rule.ContainsKey) && rule.List("user")?.Any(MatchesLabel) != false
-        let outbound = root.Items("outbounds").OfType<JsonObject>().FirstOrDefault(one => one.Text("tag") == rule.Text("outboundTag"))
+        let outbound = root.Objects("outbounds").FirstOrDefault(one => one.Text("tag") == rule.Text("outboundTag"))
         select new ClientRule(
             $"{rule.ToJsonString()}{outbound?.ToJsonString()}",
             condition,
-            UserRules.Blocks(rule, root) && rule.All(setting => setting.Key is "type" or "user" or "outboundTag" or "ruleTag")
+            UserRules.Blocks(rule, root)
+                && rule.All(setting => setting.Key.ToLowerInvariant() is "type" or "user" or "outboundtag" or "ruletag")
         );
 
     private static bool MatchesLabel(string user) => user == "${user}" || UserRules.MatchesPattern(user, Label);

@@ -5,7 +5,6 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
@@ -23,7 +22,7 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
     /// <summary>The path's position in the inbound's list, from 1.</summary>
     public int Number => Path.Number;
 
-    /// <summary>Whether its public listener is bound to one IPv4 address. The engines take 0.0.0.0 to include IPv6.</summary>
+    /// <summary>Whether its public listener is bound to one IPv4 address.</summary>
     public bool IsIpv4Only { get; private init; }
 
     private PortRange[] Ports { get; init; } = [];
@@ -33,10 +32,10 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
     private IReadOnlyList<string> ShortIds { get; init; } = [];
 
     /// <summary>For each path of an inbound that has the fleet's users, one link for each client that stands for them.</summary>
-    public static IEnumerable<OfferedLink[]> In(JsonObject inbound, InboundParser parser) =>
+    public static IEnumerable<OfferedLink[]> In(Inbound inbound, InboundParser parser) =>
         ClientPath
             .Of(inbound)
-            .Select(path => InboundParser.SeatsOf(inbound).Select(seat => Of(inbound, seat, path, parser)).ToArray())
+            .Select(path => inbound.Seats.Select(seat => Of(inbound, seat, path, parser)).ToArray())
             .Where(links => links.Length > 0);
 
     /// <summary>The link with each other port, SNI and short ID that the inbound accepts, except for some names.</summary>
@@ -63,7 +62,7 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
         bool acceptsAnyMode = own.Network == "grpc" || (isXhttp && own.Mode is "" or "auto");
         return (held.Protocol, held.Cipher, held.AlterId) != (own.Protocol, own.Cipher, own.AlterId) ? "protocol"
             : held.HasFixedHost != own.HasFixedHost || !IsSameName(held.Host, own.Host) ? "address"
-            : held.Port != own.Port && !Ports.Any(range => range.First <= held.Port && held.Port <= range.Last) ? "port"
+            : held.Port != own.Port && !Ports.Any(range => range.Contains(held.Port)) ? "port"
             : (held.Network, held.IsDatagram, held.HeaderType) != (own.Network, own.IsDatagram, own.HeaderType) ? "transport"
             : (held.Security, held.Encryption) != (own.Security, own.Encryption) ? "security"
             : held.Flow != own.Flow ? "flow"
@@ -83,22 +82,20 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
         string PathOf(ClientServer link) => isXhttp ? link.BarePath.Trim('/') : link.BarePath.TrimStart('/');
     }
 
-    private static OfferedLink Of(JsonObject inbound, JsonObject seat, ClientPath path, InboundParser parser)
+    private static OfferedLink Of(Inbound inbound, JsonObject seat, ClientPath path, InboundParser parser)
     {
         (ClientServer? server, string? refusal) = parser.ForApp(inbound, seat, id: "", path);
-        JsonObject listener = server is null ? inbound : parser.Route(inbound, seat, id: "", path).Listener;
+        Inbound listener = server is null ? inbound : parser.Route(inbound, seat, id: "", path).Listener;
 
         // REALITY's names and short IDs do not apply to the TLS inbound that is its target.
-        JsonObject? reality = server?.Security == "reality" ? RealityKey.SettingsOf(inbound) ?? RealityKey.SettingsOf(listener) : null;
-        return new OfferedLink(InboundReport.NameOf(inbound), UserSeat.GroupOf(seat)!, server, refusal)
+        JsonObject? reality = server?.Security == "reality" ? inbound.Reality ?? listener.Reality : null;
+        return new OfferedLink(inbound.Name, UserSeat.GroupOf(seat)!, server, refusal)
         {
             Path = path,
             IsIpv4Only =
                 server is not { IsProxied: true }
-                && IPAddress.TryParse(listener.Text("listen"), out IPAddress? bound)
-                && bound.AddressFamily == AddressFamily.InterNetwork
-                && !bound.Equals(IPAddress.Any),
-            Ports = server is not { IsProxied: true } ? [.. PortRange.Parse("tcp", $"{listener["port"]}")] : [],
+                && listener.Listener is { Address.AddressFamily: AddressFamily.InterNetwork, IsAny: false },
+            Ports = server is not { IsProxied: true } ? listener.Ports : [],
             ServerNames = reality?.List("serverNames") ?? [],
             ShortIds = reality?.List("shortIds") ?? [],
         };

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 
@@ -44,16 +45,7 @@ internal sealed partial class RealityKey
 
     /// <summary>The valid keys of an engine config's inbounds, in their order.</summary>
     public static IEnumerable<RealityKey> In(JsonObject root) =>
-        root.Items("inbounds")
-            .OfType<JsonObject>()
-            .Select(inbound => Parse(SettingsOf(inbound)?.Text("privateKey") ?? ""))
-            .OfType<RealityKey>();
-
-    /// <summary>An inbound's REALITY settings; <c>null</c> if it does not use REALITY.</summary>
-    public static JsonObject? SettingsOf(JsonObject inbound) =>
-        inbound["streamSettings"] is JsonObject stream && "reality".Equals(stream.Text("security"), StringComparison.OrdinalIgnoreCase)
-            ? stream["realitySettings"] as JsonObject
-            : null;
+        root.Inbounds.Select(inbound => Parse(inbound.Reality?.Text("privateKey") ?? "")).OfType<RealityKey>();
 
     [GeneratedRegex(@"\A(?:(?<key>[A-Za-z0-9_+/-]{43})=?\z|Private ?[Kk]ey: *(?<key>[A-Za-z0-9_+/-]{43})=?(?:\s|\z))")]
     private static partial Regex Notation();

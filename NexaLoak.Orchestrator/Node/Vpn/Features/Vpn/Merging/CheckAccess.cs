@@ -57,16 +57,16 @@ internal static class CheckAccess
             return;
         }
 
-        foreach (JsonObject inbound in UserInbounds(root))
+        foreach (Inbound inbound in root.UserInbounds)
         {
             AddUser(inbound, user);
-            if (FleetOptions.IsReserve(inbound))
+            if (inbound.IsReserve)
             {
-                inbound[ReserveKey] = true;
+                inbound.Json[ReserveKey] = true;
             }
         }
 
-        root.Items("inbounds").Add((JsonNode)LivenessInbound(LivenessSocket(user)));
+        root.AddInbound(LivenessInbound(LivenessSocket(user)));
         root.Items("outbounds")
             .Add(
                 (JsonNode)
@@ -90,33 +90,19 @@ internal static class CheckAccess
             );
     }
 
-    /// <summary>The inbounds of a merged configuration that users connect to.</summary>
-    public static IEnumerable<JsonObject> UserInbounds(JsonObject root) =>
-        root.Items("inbounds")
-            .OfType<JsonObject>()
-            .Where(inbound =>
-                ProtocolOf(inbound) is not ("dokodemo-door" or "tunnel")
-                && inbound.Text("listen")?.StartsWith("@nexaloak-", StringComparison.Ordinal) != true
-            );
-
     /// <summary>Whether an inbound of a merged configuration is a reserve.</summary>
-    public static bool IsReserve(JsonObject inbound) => inbound.ContainsKey(ReserveKey);
+    public static bool IsReserve(Inbound inbound) => inbound.Json.ContainsKey(ReserveKey);
 
     /// <summary>The check user's entry in an inbound; <c>null</c> if it has none.</summary>
-    public static JsonObject? Find(JsonObject inbound, string user) =>
-        inbound["settings"] is JsonObject settings && CredentialKey(inbound) is { } key
-            ? (settings[ListKey(settings)] as JsonArray)
-                ?.OfType<JsonObject>()
-                .FirstOrDefault(client => client.Text(key) == CredentialOf(user, inbound))
+    public static JsonObject? Find(Inbound inbound, string user) =>
+        CredentialKey(inbound) is { } key
+            ? inbound.Settings.Objects(ListKey(inbound.Settings)).FirstOrDefault(client => client.Text(key) == CredentialOf(user, inbound))
             : null;
 
-    /// <summary>An inbound's protocol in lower case.</summary>
-    public static string ProtocolOf(JsonObject inbound) => inbound.Text("protocol")?.ToLowerInvariant() ?? "";
-
     // The entry has no email, so the engines neither count its traffic nor name it in the access log.
-    private static void AddUser(JsonObject inbound, string user)
+    private static void AddUser(Inbound inbound, string user)
     {
-        if (CredentialKey(inbound) is not { } key || inbound["settings"] is not JsonObject settings)
+        if (CredentialKey(inbound) is not { } key || inbound.Json["settings"] is not JsonObject settings)
         {
             return;
         }
@@ -132,21 +118,20 @@ internal static class CheckAccess
         clients.Add((JsonNode)entry);
     }
 
-    private static string CredentialOf(string user, JsonObject inbound) => Shadowsocks2022.KeyOf(user, Shadowsocks2022.CipherOf(inbound));
+    private static string CredentialOf(string user, Inbound inbound) => Shadowsocks2022.KeyOf(user, Shadowsocks2022.CipherOf(inbound));
 
-    private static string? CredentialKey(JsonObject inbound) =>
-        ProtocolOf(inbound) switch
+    private static string? CredentialKey(Inbound inbound) =>
+        inbound.Protocol switch
         {
             "vless" or "vmess" => "id",
             "trojan" => "password",
-            "shadowsocks" when (inbound["settings"] as JsonObject)?["nexaloakUsers"]?[0]?["method"] is not null => "password",
+            "shadowsocks" when inbound.Settings["nexaloakUsers"]?[0]?["method"] is not null => "password",
 
             // Without any client, Xray would admit anyone with the server key, and refuse to add a user.
-            "shadowsocks" when Shadowsocks2022.CipherOf(inbound).Length > 0 && inbound["settings"]!["nexaloakUsers"] is not null =>
-                "password",
+            "shadowsocks" when Shadowsocks2022.CipherOf(inbound).Length > 0 && inbound.Settings["nexaloakUsers"] is not null => "password",
 
             // With any client, Xray ignores the one password in hysteriaSettings.
-            "hysteria" when (inbound["settings"] as JsonObject)?["nexaloakUsers"] is not null => "auth",
+            "hysteria" when inbound.Settings["nexaloakUsers"] is not null => "auth",
             _ => null,
         };
 

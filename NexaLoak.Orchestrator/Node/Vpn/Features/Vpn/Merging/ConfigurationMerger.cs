@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -30,14 +31,13 @@ internal sealed class ConfigurationMerger
 
     private void Merge(SiteRoute? site)
     {
-        JsonArray inbounds = _root.Items("inbounds");
         JsonArray outbounds = _root.Items("outbounds");
         if (outbounds.Count == 0)
         {
             outbounds.Add((JsonNode)new JsonObject(_root.Options) { ["tag"] = "nexaloak-direct", ["protocol"] = "freedom" });
         }
 
-        (List<string> users, List<string> trusted) = SortInbounds(inbounds);
+        (List<string> users, List<string> trusted) = SortInbounds();
         string? openDefault = GuardOutbounds(outbounds);
         site?.AddTo(_added, users, _guard);
         JsonArray rules = _root.Part("routing").Items("rules");
@@ -50,19 +50,19 @@ internal sealed class ConfigurationMerger
             rules.Insert(place++, rule);
         }
 
-        _added.Inbounds.ForEach(inbound => inbounds.Add((JsonNode)inbound));
+        _added.Inbounds.ForEach(_root.AddInbound);
         _added.Outbounds.ForEach(outbound => outbounds.Add((JsonNode)outbound));
         outbounds.Add((JsonNode)new JsonObject { ["tag"] = GuardedConfiguration.Blocked, ["protocol"] = "blackhole" });
     }
 
-    private (List<string> Users, List<string> Trusted) SortInbounds(JsonArray inbounds)
+    private (List<string> Users, List<string> Trusted) SortInbounds()
     {
         var users = new List<string>();
         var trusted = new List<string>();
         int number = 0;
-        foreach (JsonObject inbound in inbounds.Cast<JsonObject>())
+        foreach (Inbound inbound in _root.Inbounds)
         {
-            string tag = TagOf(inbound, $"nexaloak-inbound-{number++}");
+            string tag = TagOf(inbound.Json, $"nexaloak-inbound-{number++}");
             (IsTargetFixed(inbound) ? trusted : users).Add(tag);
         }
 
@@ -151,10 +151,10 @@ internal sealed class ConfigurationMerger
         return added;
     }
 
-    private static bool IsTargetFixed(JsonObject inbound) => Is(inbound, "dokodemo-door", "tunnel")
-        && !(inbound["settings"] is JsonObject settings && settings["followRedirect"] is JsonValue follow && follow.TryGetValue(out bool follows) && follows);
+    private static bool IsTargetFixed(Inbound inbound) => inbound.IsTunnel
+        && !(inbound.Settings["followRedirect"] is JsonValue follow && follow.TryGetValue(out bool follows) && follows);
 
-    private static bool IsFreedom(JsonObject outbound) => Is(outbound, "freedom", "direct");
+    private static bool IsFreedom(JsonObject outbound) => XrayConfig.ProtocolOf(outbound) == "freedom";
 
     private static bool ConnectsToTargetOfUser(JsonObject outbound) =>
         IsFreedom(outbound) && outbound["proxySettings"] is null && !(outbound["settings"] is JsonObject settings && HasTargetOfItsOwn(settings));
@@ -164,18 +164,5 @@ internal sealed class ConfigurationMerger
     {
         string redirect = settings.Text("redirect") ?? "";
         return redirect[..Math.Max(redirect.LastIndexOf(':'), 0)] is not ("" or "0.0.0.0" or "[::]");
-    }
-
-    private static bool Is(JsonObject part, params ReadOnlySpan<string> protocols)
-    {
-        foreach (string protocol in protocols)
-        {
-            if (protocol.Equals(part.Text("protocol"), StringComparison.OrdinalIgnoreCase))
-            {
-                return true;
-            }
-        }
-
-        return false;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -18,26 +19,9 @@ internal static class PageFallback
             return;
         }
 
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>().Where(CanHave))
+        foreach (Inbound inbound in root.Inbounds.Where(inbound => inbound.CanFallBack))
         {
-            inbound.Part("settings").Items("fallbacks").Add((JsonNode)new JsonObject { ["path"] = $"/{path}", ["dest"] = socket });
+            inbound.Json.Part("settings").Items("fallbacks").Add((JsonNode)new JsonObject { ["path"] = $"/{path}", ["dest"] = socket });
         }
     }
-
-    /// <summary>Whether an inbound may hand on what is not for it: VLESS and Trojan over plain TCP do, with TLS or without.</summary>
-    public static bool CanHave(JsonObject inbound)
-    {
-        JsonObject? stream = inbound["streamSettings"] as JsonObject;
-        JsonObject? header = (stream?["tcpSettings"] as JsonObject)?["header"] as JsonObject;
-
-        // Xray refuses fallbacks together with VLESS encryption, and no web request gets past an HTTP header.
-        return Word(inbound["settings"] as JsonObject, "decryption") is "" or "none" && Word(header, "type") is "" or "none"
-            && Word(inbound, "protocol") is "vless" or "trojan" && Word(stream, "network") is "" or "tcp" or "raw"
-            && Word(stream, "security") is "" or "none" or "tls";
-    }
-
-    /// <summary>Whether an inbound begins with TLS.</summary>
-    public static bool IsTls(JsonObject inbound) => Word(inbound["streamSettings"] as JsonObject, "security") == "tls";
-
-    private static string Word(JsonObject? part, string key) => part?.Text(key)?.ToLowerInvariant() ?? "";
 }

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -33,7 +33,7 @@ internal static class ProbeRoute
     public static void Add(JsonObject root)
     {
         JsonArray outbounds = root.Items("outbounds");
-        if (outbounds is not [JsonObject first, ..] || first.Text("protocol") is not ("freedom" or "direct"))
+        if (outbounds is not [JsonObject first, ..] || XrayConfig.ProtocolOf(first) != "freedom")
         {
             return;
         }
@@ -51,9 +51,9 @@ internal static class ProbeRoute
         JsonArray rules = root.Part("routing").Items("rules");
         string[] inbounds =
         [
-            .. from inbound in root.Items("inbounds").OfType<JsonObject>()
-            where userInbounds.Contains(inbound.Text("tag")) && PublicPorts.NetworksOf(inbound).Contains("tcp")
-            select inbound.Text("tag"),
+            .. from inbound in root.Inbounds
+            where userInbounds.Contains(inbound.Tag) && inbound.Networks.Contains("tcp")
+            select inbound.Tag,
         ];
         if (inbounds.Length == 0 || rules.OfType<JsonObject>().FirstOrDefault(rule => rule.Text("outboundTag") == Tag) is not { } direct)
         {
@@ -67,7 +67,7 @@ internal static class ProbeRoute
         rules.Insert(0, GuardedConfiguration.Rule([RelayTag], Tag));
         root.Part("routing").Items("balancers").Add((JsonNode)new JsonObject { ["tag"] = Tag, ["selector"] = new JsonArray(Tag) });
         root.Items("outbounds").Add((JsonNode)ToRelay());
-        root.Items("inbounds").Add((JsonNode)FromRelay(site));
+        root.AddInbound(FromRelay(site));
         JsonObject api = root.Part("api");
         api["services"] = api.List("services")!.Union([EngineBalancers.Service], StringComparer.OrdinalIgnoreCase).ToJson();
     }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -27,17 +28,13 @@ internal static partial class SecondaryAddress
     /// <summary>Binds the masked Hysteria2 inbounds that would listen on all addresses.</summary>
     public static void Bind(JsonObject root, string address)
     {
-        foreach (JsonObject inbound in root.Items("inbounds").Where(HysteriaInbounds.IsForUsers).Cast<JsonObject>())
+        foreach (Inbound inbound in root.Inbounds.Where(inbound => HysteriaInbounds.IsForUsers(inbound.Json)))
         {
-            if (
-                inbound.Text("listen") is null or "" or "0.0.0.0" or "::"
-                && (inbound["streamSettings"] as JsonObject)?["finalmask"] is JsonObject masks
-                && masks["udp"] is JsonArray { Count: > 0 }
-            )
+            if (inbound.Listener.IsAny && inbound.Stream.Section("finalmask")["udp"] is JsonArray { Count: > 0 })
             {
-                inbound.Remove("listen");
-                inbound[Mark] = true;
-                inbound["listen"] = address;
+                inbound.Json.Remove("listen");
+                inbound.Json[Mark] = true;
+                inbound.Json["listen"] = address;
             }
         }
     }

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -30,13 +30,12 @@ internal static class SendQueue
     /// <summary>Sets the limit on the listeners of an Xray server's config, in place. The operator's own options follow, and win.</summary>
     public static void Limit(JsonObject root)
     {
-        IEnumerable<JsonObject> listeners = InboundPath
-            .In(root)
-            .Where(path => path is { IsMultiplexed: true, IsUdp: false })
-            .SelectMany(path => path.Listeners);
-        foreach (JsonObject inbound in listeners.Distinct().Where(inbound => !InboundPath.IsUnix(inbound)))
+        IEnumerable<Inbound> listeners = root
+            .Inbounds.Where(inbound => inbound is { Transport.IsMultiplexed: true, IsUdp: false })
+            .SelectMany(inbound => inbound.Outermost);
+        foreach (Inbound inbound in listeners.Distinct().Where(inbound => !inbound.Listener.IsSocket))
         {
-            inbound.Part("streamSettings").Part("sockopt").Items("customSockopt").Insert(0, LimitOn("linux", ServerBytes));
+            inbound.EditStream("sockopt").Items("customSockopt").Insert(0, LimitOn("linux", ServerBytes));
         }
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -18,9 +19,8 @@ internal static class Sniffing
     /// <summary>V2Ray 4 cannot sniff QUIC, and always connects to the sniffed name. So it sniffs names only if a rule needs them.</summary>
     public static void Adapt(JsonObject root, EngineKind engine)
     {
-        JsonArray rules = (root["routing"] as JsonObject)?["rules"] as JsonArray ?? [];
-        bool needsNames = rules.OfType<JsonObject>().Any(rule => (rule["domain"] ?? rule["domains"]) is not null);
-        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        bool needsNames = root.RoutingRules.Any(rule => (rule["domain"] ?? rule["domains"]) is not null);
+        foreach (JsonObject inbound in root.Inbounds.Select(inbound => inbound.Json))
         {
             if (engine is EngineKind.V2Ray && JsonNode.DeepEquals(inbound["sniffing"], ForRouting()))
             {

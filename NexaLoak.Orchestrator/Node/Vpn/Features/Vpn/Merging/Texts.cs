@@ -8,6 +8,15 @@ internal static class Texts
     /// <summary>The text at a key; <c>null</c> when there is none.</summary>
     public static string? Text(this JsonObject fields, string key) => fields[key] is JsonValue value && value.TryGetValue(out string? text) ? text : null;
 
+    /// <summary>The same in lower case, for values whose case the engines ignore; empty when there is none.</summary>
+    public static string Keyword(this JsonObject fields, string key) => fields.Text(key)?.ToLowerInvariant() ?? "";
+
+    /// <summary>The object at a key, to read from; empty when there is none.</summary>
+    public static JsonObject Section(this JsonObject fields, string key) => fields[key] as JsonObject ?? [];
+
+    /// <summary>The objects in the array at a key.</summary>
+    public static IEnumerable<JsonObject> Objects(this JsonObject fields, string key) => (fields[key] as JsonArray ?? []).OfType<JsonObject>();
+
     /// <summary>A list of texts, which may also be written as one text with commas; <c>null</c> when there is none.</summary>
     public static IReadOnlyList<string>? List(this JsonObject fields, string key) => fields[key] switch
     {

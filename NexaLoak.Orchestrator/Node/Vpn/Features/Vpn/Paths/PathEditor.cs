@@ -27,7 +27,7 @@ internal static class PathEditor
         }
 
         JsonObject root = Parse(setup);
-        Dictionary<string, JsonObject> inbounds = Find(root, setup, request.Inbound);
+        Dictionary<string, Inbound> inbounds = Find(root, setup, request.Inbound);
         OfferedLink[] links = Try(setup, request.Inbound, path);
         OfferedLink[] usable =
         [
@@ -73,13 +73,13 @@ internal static class PathEditor
             ?? throw OperatorException.NotFound(
                 $"No path has the ID '{FleetRules.ToText(request.Id)}', or it is already being removed. See 'nexaloak vpn paths'."
             );
-        JsonObject inbound = Find(root, setup, link.Inbound)[link.Inbound];
+        Inbound inbound = Find(root, setup, link.Inbound)[link.Inbound];
         if (ClientPath.ItemsOf(inbound).Length == 1)
         {
             throw new OperatorException("This is the inbound's only path. Add another first, or remove the inbound from the VPN config.");
         }
 
-        inbound.Part(FleetOptions.Key).Items(ClientPath.Key).RemoveAt(link.Number - 1);
+        inbound.Json.Part(FleetOptions.Key).Items(ClientPath.Key).RemoveAt(link.Number - 1);
         return root;
     }
 
@@ -103,7 +103,7 @@ internal static class PathEditor
     }
 
     private static bool IsLocal(string host) =>
-        host is "localhost" or "0.0.0.0" or "::" || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));
+        host.Length > 0 && Listener.Parse(host) is { IsSocket: false } and ({ IsLocal: true } or { IsAny: true });
 
     // Anything else stays as typed, for the check of the config.
     private static string HostOf(string? typed) => DomainName.TryParse(typed ?? "", out string name) ? name : typed?.Trim() ?? "";
@@ -143,25 +143,25 @@ internal static class PathEditor
     }
 
     /// <returns>The path's number.</returns>
-    private static int Append(JsonObject inbound, JsonObject path)
+    private static int Append(Inbound inbound, JsonObject path)
     {
         JsonObject[] items = ClientPath.ItemsOf(inbound);
         int known = Array.FindIndex(items, item => JsonNode.DeepEquals(item, path));
         if (known < 0)
         {
-            inbound.Part(FleetOptions.Key)[ClientPath.Key] = new JsonArray([.. items.Append(path).Select(item => item.DeepClone())]);
+            inbound.Json.Part(FleetOptions.Key)[ClientPath.Key] = new JsonArray([.. items.Append(path).Select(item => item.DeepClone())]);
         }
 
         return (known < 0 ? items.Length : known) + 1;
     }
 
     // The inbound with a name, or all. A name may depend on placeholders, so it comes from the inbound's first link.
-    private static Dictionary<string, JsonObject> Find(JsonObject root, AccessSetup setup, string? name)
+    private static Dictionary<string, Inbound> Find(JsonObject root, AccessSetup setup, string? name)
     {
-        Dictionary<string, JsonObject> found = LinksOf(setup)
+        Dictionary<string, Inbound> found = LinksOf(setup)
             .Where(link => link.Number == 1)
             .Select(link => link.Inbound)
-            .Zip(CheckAccess.UserInbounds(root).Where(inbound => InboundParser.SeatsOf(inbound).Any()))
+            .Zip(root.UserInbounds.Where(inbound => inbound.Seats.Any()))
             .Where(one => name is null || one.First == name)
             .DistinctBy(one => one.First)
             .ToDictionary();

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -24,11 +25,11 @@ internal static class UnusedSettings
     /// <param name="inbound">The inbound.</param>
     /// <param name="links">Its links, of which there is at least one.</param>
     /// <param name="offeredNames">The fleet's names, and the SNIs of all links.</param>
-    public static IEnumerable<string> Of(JsonObject inbound, ClientServer[] links, IEnumerable<string> offeredNames)
+    public static IEnumerable<string> Of(Inbound inbound, ClientServer[] links, IEnumerable<string> offeredNames)
     {
-        JsonObject security = SecurityReader.SettingsOf(inbound);
-        JsonObject?[] places = [security, security["settings"] as JsonObject, TransportReader.StreamOf(inbound)];
-        if (ClientKeys.Where(key => places.Any(place => IsSet(place?[key]))).ToArray() is [_, ..] keys)
+        JsonObject security = inbound.SecuritySettings;
+        JsonObject[] places = [security, security.Section("settings"), inbound.Stream];
+        if (ClientKeys.Where(key => places.Any(place => IsSet(place[key]))).ToArray() is [_, ..] keys)
         {
             yield return $"{Words.List(keys)}, which links and profiles do not carry";
         }

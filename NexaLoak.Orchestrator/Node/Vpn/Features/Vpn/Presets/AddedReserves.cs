@@ -12,37 +12,35 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
 internal static class AddedReserves
 {
     /// <summary>Whether a config has them.</summary>
-    public static bool AreIn(JsonObject root) => Inbounds(root).Any(IsRealityReserve);
+    public static bool AreIn(JsonObject root) => root.Inbounds.Any(IsRealityReserve);
 
     /// <summary>Whether an inbound is the one of them with REALITY.</summary>
-    public static bool IsRealityReserve(JsonObject inbound) =>
-        inbound.Text("tag")?.Split('-')[0] == "reserve"
-        && FleetOptions.IsReserve(inbound)
-        && SecurityReader.SecurityOf(inbound) == "reality";
+    public static bool IsRealityReserve(Inbound inbound) =>
+        inbound.Tag.Split('-')[0] == "reserve" && inbound is { IsReserve: true, Security: "reality" };
 
     /// <summary>Changes a config in place.</summary>
     /// <exception cref="OperatorException">Their port is taken.</exception>
     public static void AddTo(JsonObject root, int port, int vpnPort)
     {
         string preset = PresetTemplates.Reality([], RealityOptions.From([]) with { HasReserves = true }, vpnPort);
-        JsonObject[] reserves = [.. Inbounds(JsonNode.Parse(preset)!.AsObject()).Where(FleetOptions.IsReserve)];
+        Inbound[] reserves = [.. JsonNode.Parse(preset)!.AsObject().Inbounds.Where(inbound => inbound.IsReserve)];
         RequireFree(root, port, vpnPort);
 
         // They admit the users who have access now, and no others.
-        string[] groups = [.. Inbounds(root).SelectMany(InboundParser.SeatsOf).Select(seat => UserSeat.GroupOf(seat)!).Distinct()];
+        string[] groups = [.. root.Inbounds.SelectMany(inbound => inbound.Seats).Select(seat => UserSeat.GroupOf(seat)!).Distinct()];
         string[] users = groups.Length == 0 || groups.Contains("") ? ["${user}"] : [.. groups.Select(group => $"${{user:{group}}}")];
-        foreach (JsonObject reserve in reserves)
+        foreach (Inbound reserve in reserves)
         {
-            while (Inbounds(root).Any(inbound => inbound.Text("tag") == reserve.Text("tag")))
+            while (root.Inbounds.Any(inbound => inbound.Tag == reserve.Tag))
             {
-                reserve["tag"] = $"{reserve["tag"]}-2";
+                reserve.Json["tag"] = $"{reserve.Tag}-2";
             }
 
-            string seat = InboundParser.SeatsOf(reserve).Single().ToJsonString();
-            reserve.Part("settings")["clients"] = new JsonArray([
+            string seat = reserve.Seats.Single().ToJsonString();
+            reserve.Settings["clients"] = new JsonArray([
                 .. users.Select(user => JsonNode.Parse(seat.Replace("${user}", user, StringComparison.Ordinal))),
             ]);
-            root.Items("inbounds").Add(reserve.With("port", reserve["port"] is null ? null : port).DeepClone());
+            root.AddInbound(reserve.Json.With("port", reserve.Listener.IsSocket ? null : port).DeepClone());
         }
     }
 
@@ -50,13 +48,17 @@ internal static class AddedReserves
     /// <exception cref="OperatorException">The port is taken.</exception>
     public static JsonObject Move(JsonObject root, int port, int vpnPort)
     {
-        string current = $"{Inbounds(root).First(IsRealityReserve)["port"]}";
-        if (current != $"{port}")
+        Inbound current = root.Inbounds.First(IsRealityReserve);
+        if (current.FixedPort != port)
         {
             RequireFree(root, port, vpnPort);
-            foreach (JsonObject reserve in Inbounds(root).Where(one => FleetOptions.IsReserve(one) && one["port"]?.ToString() == current))
+            foreach (
+                Inbound reserve in root
+                    .Inbounds.Where(one => one == current || (one.IsReserve && one.HasPort(current.FixedPort ?? 0)))
+                    .ToArray()
+            )
             {
-                reserve["port"] = port;
+                reserve.Json["port"] = port;
             }
         }
 
@@ -65,10 +67,9 @@ internal static class AddedReserves
 
     /// <summary>Whether routing rules name users' inbounds, and so would not apply to the reserves.</summary>
     public static bool MissRules(JsonObject root) =>
-        ((root["routing"] as JsonObject)?["rules"] as JsonArray ?? [])
-            .OfType<JsonObject>()
-            .SelectMany(rule => rule.List("inboundTag") ?? [])
-            .Any(tag => Inbounds(root).Any(inbound => inbound.Text("tag") == tag && InboundParser.SeatsOf(inbound).Any()));
+        root
+            .RoutingRules.SelectMany(rule => rule.List("inboundTag") ?? [])
+            .Any(tag => root.Inbounds.Any(inbound => inbound.Tag == tag && inbound.Seats.Any()));
 
     private static void RequireFree(JsonObject root, int port, int vpnPort)
     {
@@ -79,12 +80,8 @@ internal static class AddedReserves
     }
 
     private static bool IsTaken(JsonObject root, int port) =>
-        InboundPorts.In(root)(port)
-        || InboundPorts.In(root, "udp")(port)
+        root.Inbounds.Any(inbound => inbound.HasPort(port))
         || SiteOptions.PortIn(root) == port
-        || Inbounds(root)
-            .SelectMany(inbound => ClientPath.Of(inbound).Select(path => path.Behind(ClientPath.SharedBy(inbound))))
+        || root.Inbounds.SelectMany(inbound => ClientPath.Of(inbound).Select(path => path.Behind(ClientPath.SharedBy(inbound))))
             .Any(path => path.Address is null && path.Port == port);
-
-    private static IEnumerable<JsonObject> Inbounds(JsonObject root) => root.Items("inbounds").OfType<JsonObject>();
 }

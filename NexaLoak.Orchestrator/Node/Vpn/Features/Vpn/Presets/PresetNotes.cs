@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
@@ -11,17 +10,17 @@ internal static class PresetNotes
     /// <summary>The notes for replacing one template, which is empty in a new fleet, with another.</summary>
     public static IEnumerable<string> Of(JsonObject current, JsonObject next)
     {
-        if (Inbounds(next).Select(RealityKey.SettingsOf).FirstOrDefault() is not { } reality)
+        if (next.Inbounds.Select(inbound => inbound.Reality).FirstOrDefault() is not { } reality)
         {
             yield break;
         }
 
-        if (Inbounds(next).FirstOrDefault(FleetOptions.IsReserve) is { } reserve)
+        if (next.Inbounds.FirstOrDefault(inbound => inbound.IsReserve) is { } reserve)
         {
-            yield return $"The reserves use TCP and UDP port {reserve["port"]}. If the hosting company has a firewall, open it there.";
+            yield return $"The reserves use TCP and UDP port {reserve.PortText}. If the hosting company has a firewall, open it there.";
         }
 
-        if (Inbounds(current).Any(inbound => RealityKey.SettingsOf(inbound) is { } old && old.Text("privateKey") != "${reality}"))
+        if (current.Inbounds.Any(inbound => inbound.Reality is { } old && old.Text("privateKey") != "${reality}"))
         {
             yield return "The current VPN config has a REALITY key of its own, and the preset uses the fleet's. "
                 + "Links stay valid only if you import that key: 'nexaloak vpn key import --file FILE'.";
@@ -31,12 +30,10 @@ internal static class PresetNotes
         {
             yield return "Older clients such as sing-box are admitted. Xray's authors warn that this makes blocking more likely.";
         }
-        else if (!RealityOptions.From(next).IsOwnSite)
+        else if (RealityOptions.TargetIn(next) != Inbound.OwnSite)
         {
             yield return "Xray 26.7.11 and later refuse sing-box, Clash Meta and Xray before 26.3.27. "
                 + "To admit them, add '--older-clients allow'.";
         }
     }
-
-    private static IEnumerable<JsonObject> Inbounds(JsonObject template) => template.Items("inbounds").OfType<JsonObject>();
 }

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
 
@@ -44,11 +44,11 @@ internal static class PresetReserves
     {
         // The name and the password differ between fleets, and stay the same for as long as the other links do.
         byte[] seed = SHA256.HashData(Encoding.UTF8.GetBytes($"{options.Path} {string.Join(' ', options.ShortIds)}"));
-        JsonNode reality = RealityKey.SettingsOf(inbounds[0]!.AsObject())!.DeepClone();
+        JsonNode reality = new Inbound(inbounds[0]!.AsObject()).Reality!.DeepClone();
         reality["fingerprint"] = Fingerprints.Alternative;
         JsonNode[] reserves = [.. JsonNode.Parse(Inbounds)!.AsArray().Select(inbound => inbound!.DeepClone())];
-        reserves[0]["streamSettings"]!["realitySettings"] = reality;
-        reserves[1]["streamSettings"]!["finalmask"]!["udp"]![0]!["settings"]!["password"] = Convert.ToHexStringLower(
+        new Inbound(reserves[0].AsObject()).Stream["realitySettings"] = reality;
+        new Inbound(reserves[1].AsObject()).Stream["finalmask"]!["udp"]![0]!["settings"]!["password"] = Convert.ToHexStringLower(
             seed[^PasswordBytes..]
         );
         foreach (JsonNode reserve in reserves)
@@ -63,10 +63,12 @@ internal static class PresetReserves
             reality["serverNames"] = new JsonArray(NameFrom(seed));
 
             // As on the VPN port, ordinary TLS serves the apps that REALITY refuses. They try it before the costlier Hysteria2.
-            JsonNode tls = inbounds.Single(inbound => $"{inbound!["listen"]}" == $"{reality["target"]}")!.DeepClone();
+            JsonNode tls = inbounds
+                .Single(inbound => new Inbound(inbound!.AsObject()).Listener.Text == $"{reality["target"]}")!
+                .DeepClone();
             (tls["tag"], tls["listen"], reality["target"]) = ("tls-reserve", TlsSocket, TlsSocket);
             tls["nexaloak"] = new JsonObject { ["reserve"] = true };
-            SecurityReader.SettingsOf(tls.AsObject())["fingerprint"] = Fingerprints.Alternative;
+            new Inbound(tls.AsObject()).SecuritySettings["fingerprint"] = Fingerprints.Alternative;
             inbounds.Insert(inbounds.Count - 1, tls);
         }
     }

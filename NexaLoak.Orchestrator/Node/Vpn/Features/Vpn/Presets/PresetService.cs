@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -99,8 +98,7 @@ internal sealed class PresetService(
         return root;
     }
 
-    private static bool HasReality(JsonObject template) =>
-        template.Items("inbounds").OfType<JsonObject>().Any(inbound => RealityKey.SettingsOf(inbound) is not null);
+    private static bool HasReality(JsonObject template) => template.Inbounds.Any(inbound => inbound.Reality is not null);
 
     private static JsonObject Parse(string template) =>
         template.Length == 0 ? [] : OperatorDocument.Parse(template, "the VPN config").ToJson();

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -72,15 +71,15 @@ internal static class PresetTemplates
     public static string Tls(JsonObject current, int vpnPort = HttpsPort)
     {
         JsonArray inbounds = JsonNode.Parse(TlsInbounds)!.AsArray();
-        JsonObject[] known = [.. current.Items("inbounds").OfType<JsonObject>()];
+        Inbound[] known = [.. current.Inbounds];
 
         // Reserves that were added to this preset stay when it is applied again.
         if (
             AddedReserves.AreIn(current)
-            && known.Where(one => !FleetOptions.IsReserve(one)).Select(KindOf).SequenceEqual(inbounds.OfType<JsonObject>().Select(KindOf))
+            && known.Where(one => !one.IsReserve).Select(KindOf).SequenceEqual([KindOf(new Inbound(inbounds[0]!.AsObject()))])
         )
         {
-            Array.ForEach(Array.FindAll(known, FleetOptions.IsReserve), reserve => inbounds.Add(reserve.DeepClone()));
+            Array.ForEach(Array.FindAll(known, one => one.IsReserve), reserve => inbounds.Add(reserve.Json.DeepClone()));
         }
 
         return Compose(inbounds, current, vpnPort);
@@ -105,12 +104,12 @@ internal static class PresetTemplates
         }
 
         JsonArray inbounds = JsonNode.Parse(RealityInbounds)!.AsArray();
-        inbounds[0]!["streamSettings"]!["realitySettings"] = reality;
-        inbounds[1]!["streamSettings"]!["xhttpSettings"] = new JsonObject { ["path"] = options.Path };
+        new Inbound(inbounds[0]!.AsObject()).Stream["realitySettings"] = reality;
+        new Inbound(inbounds[1]!.AsObject()).Stream["xhttpSettings"] = new JsonObject { ["path"] = options.Path };
         if (options.IsOwnSite)
         {
             JsonNode tls = JsonNode.Parse(TlsBehindReality)!;
-            (reality["target"], reality["xver"]) = (tls["listen"]!.ToString(), 1);
+            (reality["target"], reality["xver"]) = (new Inbound(tls.AsObject()).Listener.Text, 1);
             inbounds.Add(tls);
         }
         else
@@ -130,10 +129,10 @@ internal static class PresetTemplates
     {
         JsonObject root = JsonNode.Parse(Egress)!.AsObject();
         root.Insert(0, "inbounds", inbounds);
-        foreach (JsonNode? inbound in inbounds.AsArray())
+        foreach (Inbound inbound in root.Inbounds)
         {
-            inbound!["sniffing"] = Sniffing.ForRouting();
-            KeepPaths(inbound.AsObject(), current);
+            inbound.Json["sniffing"] = Sniffing.ForRouting();
+            KeepPaths(inbound, current);
         }
 
         if (current[OwnOptions] is { } options)
@@ -146,17 +145,16 @@ internal static class PresetTemplates
     }
 
     // Paths are kept if the same preset is applied again. Another config may have used the tag for something else.
-    private static void KeepPaths(JsonObject inbound, JsonObject current)
+    private static void KeepPaths(Inbound inbound, JsonObject current)
     {
-        JsonObject? same = current.Items("inbounds").OfType<JsonObject>().FirstOrDefault(old => KindOf(old) == KindOf(inbound));
-        if (same is not null && FleetOptions.Find(same, ClientPath.Key) is { } paths)
+        Inbound? same = current.Inbounds.FirstOrDefault(old => KindOf(old) == KindOf(inbound));
+        if (same is not null && FleetOptions.Find(same.Json, ClientPath.Key) is { } paths)
         {
-            inbound.Part(OwnOptions)[ClientPath.Key] = paths.DeepClone();
+            inbound.Json.Part(OwnOptions)[ClientPath.Key] = paths.DeepClone();
         }
     }
 
-    private static (string?, string, string) KindOf(JsonObject inbound) =>
-        (inbound.Text("tag"), TransportReader.NetworkOf(inbound), SecurityReader.SecurityOf(inbound));
+    private static (string, string, string) KindOf(Inbound inbound) => (inbound.Tag, inbound.Transport.Name, inbound.Security);
 
     // If the URLs have the port of an inbound that the preset removes, the site takes it over. A reverse proxy's port is not free.
     private static void KeepUrls(JsonObject next, JsonObject current, int vpnPort)
@@ -166,7 +164,7 @@ internal static class PresetTemplates
         Func<int, bool> isTaken = InboundPorts.In(next);
         if (
             SiteOptions.PortIn(next) == 0
-            && !current.Items("inbounds").OfType<JsonObject>().Any(inbound => ClientPath.ProxyOf(inbound) is not null)
+            && !current.Inbounds.Any(inbound => ClientPath.ProxyOf(inbound) is not null)
             && Array.Find(inUrls, port => port is { } number && number != vpnPort && !isTaken(number)) is { } lost
         )
         {

@@ -2,8 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 
@@ -23,7 +22,7 @@ internal sealed partial record RealityOptions(
     string? MinClientVersion
 )
 {
-    private const string OwnSite = RealityTarget.OwnSite;
+    private const string OwnSite = Inbound.OwnSite;
     private const string OwnDomain = "${domain}";
     private const int RandomDigits = 16;
     private const int MaxHostLength = 253;
@@ -40,33 +39,28 @@ internal sealed partial record RealityOptions(
     /// <summary>The values of a template, with defaults and new random ones for those that it lacks.</summary>
     public static RealityOptions From(JsonObject template)
     {
-        JsonObject[] inbounds = [.. template.Items("inbounds").OfType<JsonObject>()];
-        JsonObject? front = Array.Find(inbounds, inbound =>
-            RealityKey.SettingsOf(inbound) is not null && !AddedReserves.IsRealityReserve(inbound)
-        );
-        JsonObject reality = front is null ? [] : RealityKey.SettingsOf(front)!;
-        string? path = inbounds
-            .Select(inbound => ((inbound["streamSettings"] as JsonObject)?["xhttpSettings"] as JsonObject)?.Text("path"))
+        JsonObject reality = FrontIn(template)?.Reality ?? [];
+        string? path = template
+            .Inbounds.Where(inbound => inbound.Transport.Name == "xhttp")
+            .Select(inbound => inbound.TransportSettings.Text("path"))
             .FirstOrDefault(text => text is not null);
         return new RealityOptions(
-            front is not null && RealityTarget.IsThirdParty(template, front) ? RealityTarget.Of(front)! : OwnSite,
+            TargetIn(template),
             reality.List("serverNames") ?? [OwnDomain],
             reality.List("shortIds") ?? [RandomHex()],
             path ?? $"/{RandomHex()}",
             reality.Text("minClientVer")
         )
         {
-            ReservePort = int.TryParse(
-                $"{Array.Find(inbounds, AddedReserves.IsRealityReserve)?["port"]}",
-                CultureInfo.InvariantCulture,
-                out int port
-            )
-                ? port
-                : null,
+            ReservePort = template.Inbounds.FirstOrDefault(AddedReserves.IsRealityReserve)?.FixedPort,
         };
     }
 
-    /// <summary>The same with the operator's choice of a target.</summary>
+    /// <summary>The <see cref="Target"/> of a template.</summary>
+    public static string TargetIn(JsonObject template) =>
+        FrontIn(template) is { HasThirdPartyTarget: true } front ? front.Target! : OwnSite;
+
+    /// <summary>These values with the operator's choice of a target.</summary>
     /// <param name="target">HOST, HOST:PORT or "own"; <c>null</c> to keep the target.</param>
     /// <param name="ownNames">The names that resolve to the fleet.</param>
     /// <exception cref="OperatorException">It is malformed, or the fleet itself.</exception>
@@ -100,6 +94,9 @@ internal sealed partial record RealityOptions(
     /// <summary>The same with the operator's choice about older clients: "allow", "refuse", or <c>null</c> to keep it.</summary>
     public RealityOptions WithOlderClients(string? choice) =>
         choice is null ? this : this with { MinClientVersion = choice == "allow" ? "1.0.0" : null };
+
+    private static Inbound? FrontIn(JsonObject template) =>
+        template.Inbounds.FirstOrDefault(inbound => inbound.Reality is not null && !AddedReserves.IsRealityReserve(inbound));
 
     private static string RandomHex() => RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true);
 

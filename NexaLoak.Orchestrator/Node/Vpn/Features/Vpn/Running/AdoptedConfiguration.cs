@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -16,15 +17,20 @@ internal sealed class AdoptedConfiguration
     // What this node would have blocked when it first asked. Only voters that it learns of later cause a restart.
     private IReadOnlyList<string>? _knownAtStart;
 
+    /// <summary>The tags of the inbounds without the PROXY protocol, and of the route of probes if that is missing.</summary>
+    public IReadOnlyList<string> Omitted { get; set; } = [];
+
     /// <summary>The node has adopted an engine that runs by this configuration.</summary>
     public void OnAdopted(string configuration)
     {
-        IReadOnlyList<string>? blocked = UserLists
-            .Read(configuration)
-            .Part("routing")
-            .Items("rules")
-            .OfType<JsonObject>()
-            .Where(rule => rule.Text("outboundTag") == GuardedConfiguration.Blocked)
+        JsonObject root = UserLists.Read(configuration);
+        Omitted =
+        [
+            .. root.Inbounds.Where(inbound => inbound.AcceptsProxyProtocol is null).Select(inbound => inbound.Tag),
+            .. root.Objects("outbounds").Any(outbound => outbound.Text("tag") == ProbeRoute.Tag) ? (string[])[] : [ProbeRoute.Tag],
+        ];
+        IReadOnlyList<string>? blocked = root
+            .RoutingRules.Where(rule => rule.Text("outboundTag") == GuardedConfiguration.Blocked)
             .Select(rule => rule.List("ip"))
             .FirstOrDefault(addresses => addresses is not null);
         lock (_gate)

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Processes;
 
@@ -18,7 +19,7 @@ internal static class EngineNeeds
         string configuration = UserLists.ReadFile(file);
         JsonObject root = UserLists.Read(configuration);
         ILookup<string, string> paths = PathsIn(root, "").ToLookup(one => one.Key, one => one.Path, StringComparer.OrdinalIgnoreCase);
-        string[] own = [.. paths["listen"].Select(socket => socket.Split(',')[0]), .. paths["dsSettings"]];
+        string[] own = [.. paths["listen"].Select(socket => Listener.Parse(socket).Text), .. paths["dsSettings"]];
         string[] site = SiteSettings.In(configuration) is { } settings ? [settings.TlsSocket, settings.HttpSocket] : [];
         return new ProgramFiles(file)
         {

@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -48,8 +49,8 @@ internal static class Splice
     }
 
     /// <summary>Whether a VPN config turns splice on, although the node cannot measure an inbound's downloads.</summary>
-    public static bool IsForced(JsonObject document, JsonObject inbound) =>
-        document["env"] is JsonObject variables
+    public static bool IsForced(Inbound inbound) =>
+        inbound.Json.Root["env"] is JsonObject variables
         && (variables.Text(Setting) ?? variables.Text(Variable)) is "auto" or "enable"
         && PortOf(inbound) == 0;
 
@@ -70,8 +71,8 @@ internal static class Splice
             ];
             return
             [
-                .. from inbound in root.Items("inbounds").OfType<JsonObject>()
-                where tags.Contains(inbound.Text("tag") ?? "")
+                .. from inbound in root.Inbounds
+                where tags.Contains(inbound.Tag)
                 select PortOf(inbound) into port
                 where port is not null
                 select port.Value,
@@ -85,12 +86,9 @@ internal static class Splice
     }
 
     // Xray does not splice to a Unix socket. With the PROXY protocol, its log does not name the socket's peer.
-    private static int? PortOf(JsonObject inbound) =>
-        InboundPath.IsUnix(inbound) ? null
-        : InboundPath.AcceptsProxyProtocol(inbound) != true
-        && int.TryParse($"{inbound["port"]}", NumberStyles.None, CultureInfo.InvariantCulture, out int port)
-        && port <= IPEndPoint.MaxPort
-            ? port
+    private static int? PortOf(Inbound inbound) =>
+        inbound.Listener.IsSocket ? null
+        : inbound is { AcceptsProxyProtocol: not true, Ports: [var only] } && only.First == only.Last ? only.First
         : 0;
 
     // Some container kernels have no socket diagnostics.

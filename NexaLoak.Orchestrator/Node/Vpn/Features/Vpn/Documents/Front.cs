@@ -1,0 +1,19 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
+
+/// <summary>One way in which an inbound passes connections on.</summary>
+/// <param name="Outer">That inbound.</param>
+/// <param name="Settings">One of its fallbacks, or its REALITY settings.</param>
+internal sealed record Front(Inbound Outer, JsonObject Settings)
+{
+    public bool IsReality => Settings == Outer.Reality;
+
+    public Destination Destination => new(IsReality ? Outer.Target ?? "" : $"{Settings[PassesNode ? GateFallback.Otherwise : "dest"]}");
+
+    public bool SendsProxyProtocol => $"{Settings[PassesNode ? GateFallback.OtherwiseVersion : "xver"]}" is not ("" or "0");
+
+    // In an engine's config the default fallback may lead through the node, which passes connections on to the operator's destination.
+    private bool PassesNode => Settings.ContainsKey(GateFallback.Otherwise);
+}
