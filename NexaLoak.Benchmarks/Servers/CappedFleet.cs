@@ -52,7 +52,7 @@ internal sealed class CappedFleet(NetworkFleet fleet, double cores, int mebibyte
 
     /// <summary>The REALITY settings of the inbound on port 443.</summary>
     public JsonNode ReadReality() =>
-        UserLists.Read(UserLists.ReadFile(ConfigOf(fleet.Servers[0])))["inbounds"]!
+        UserLists.Read(ConfigFile.Read(ConfigOf(fleet.Servers[0])))["inbounds"]!
             .AsArray()
             .First(inbound => $"{inbound!["port"]}" == "443")!["streamSettings"]!["realitySettings"]!;
 

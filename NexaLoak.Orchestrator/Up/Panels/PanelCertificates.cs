@@ -51,7 +51,7 @@ internal sealed class PanelCertificates(PanelSetup setup, PanelWorkspace panel, 
                     string source = await FollowAsync(item, chain, isIssued, cancellationToken);
                     items.Insert(
                         isIssued && !chain.HasAddress ? items.Count : items.IndexOf(own),
-                        CertificateItems.Write([], chain, key, source)
+                        CertificateItems.Write([], chain.Pem, key, source)
                     );
                 }
             }

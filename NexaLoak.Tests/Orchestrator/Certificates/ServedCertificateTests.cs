@@ -40,7 +40,7 @@ internal sealed class ServedCertificateTests
             """;
 
     public static string ItemOf(IssuedByCa certificate, string source = "") =>
-        CertificateItems.Write([], CertificateChain.Parse(certificate.Chain)!, certificate.Key, source).ToJsonString();
+        CertificateItems.Write([], CertificateChain.Parse(certificate.Chain)!.Pem, certificate.Key, source).ToJsonString();
 
     [TestCase("", 160, 150, VerdictLevel.NeedsYou)]
     [TestCase("", Quarter, 15 * 24, null)]

@@ -135,7 +135,14 @@ public sealed class VpnConfigFuzzTests
         _ = (InboundPorts.WarnUnlessServed(filled, voter.Settings.Port), RealityKey.In(filled).ToList());
         EngineKind kind = input.Length % 2 == 0 ? EngineKind.Xray : EngineKind.V2Ray;
         UseEngineConfig(voter.Configurator.Merge(document, ["10.0.0.0/8"], state, kind), kind);
-        _ = new InboundReport(filled, "10.0.0.1", FuzzFleet.Self.Domain, voter.Configurator.EngineNamed(""), voter.Settings).Describe();
+        _ = new InboundReport(
+            filled,
+            "10.0.0.1",
+            FuzzFleet.Self.Domain,
+            voter.Configurator.EngineNamed(""),
+            voter.Settings.Run,
+            voter.Settings.Port
+        ).Describe();
         return ((string[])["links", "sing-box", "clash", "xray"]).All(form =>
             voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token) { Form = form }) is not null
         );
@@ -146,7 +153,7 @@ public sealed class VpnConfigFuzzTests
         _ = JsonElement.Parse(config);
         _ = (UserLists.LabelsIn(config.Split('\n')).ToList(), PrivateValues.Hide("a message", config), ChildConnections.ReadPorts(config));
         JsonObject root = UserLists.Read(config);
-        _ = GateFallback.Read(root).Select(decoy => decoy.EndPoint).ToList();
+        _ = Decoy.In(root).Select(decoy => decoy.EndPoint).ToList();
         bool isXray = kind is EngineKind.Xray;
         List<CheckedInbound> inbounds = InboundReader.Read(root, Guid.Empty.ToString(), FuzzFleet.Self.Domain, isXray).Inbounds;
         _ = ClientConfiguration.Outbounds(inbounds, new Dictionary<string, string>(), isXray).ToJsonString();

@@ -27,11 +27,11 @@ public sealed class CdnTests
     {
         ClientServer[] ways = [Direct, Direct with { Network = "ws", Path = "/way" }];
         OrderedServer[] servers = [new(new FleetNode { Name = "n1", RaftId = 1, Address = "10.0.0.1", ServicePort = 443, ApiAddress = "", RegisteredUnixMs = 0 }, reaches ? ReachClass.Ok : ReachClass.Dark, [])];
-        IReadOnlyList<ClientServer> all = CdnWays.Add(ways, servers, Name);
+        IReadOnlyList<ClientServer> all = CdnWays.Add(ways, servers.Select(server => server.Obstacle), Name);
 
         Assert.That(string.Join(", ", all.Select(entry => Locations.TitleOf(entry, "anna"))), Is.EqualTo(expected));
         Assert.That(all.Single(way => way.Host == Name), Is.EqualTo(ways[1] with { Location = "CDN", Host = Name, ServerName = Name, RequestHost = Name }));
-        Assert.That(CdnWays.Add(ways, servers, ""), Is.EqualTo(ways));
+        Assert.That(CdnWays.Add(ways, servers.Select(server => server.Obstacle), ""), Is.EqualTo(ways));
     }
 
     [Test]

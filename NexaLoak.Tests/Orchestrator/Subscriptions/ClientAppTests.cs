@@ -183,8 +183,7 @@ internal sealed partial class ClientAppTests
     public void Only_the_product_of_a_user_agent_is_kept(string header, string product) =>
         Assert.That(UserAgent.Parse(header).Product, Is.EqualTo(product));
 
-    private static SubscriptionFormat FormatFor(string agent, string form = "") =>
-        SubscriptionForms.For(new SubscriptionQuery("t") { Agent = agent, Form = form })!;
+    private static SubscriptionFormat FormatFor(string agent, string form = "") => SubscriptionForms.For(agent, form)!;
 
     private static string[] LinksFor(string agent, ClientServer[] servers) =>
         Encoding.UTF8.GetString(Convert.FromBase64String(LinkList.Of(servers, FormatFor(agent, "links").Core))).Split('\n');

@@ -64,7 +64,7 @@ internal sealed class PanelUrlsTests
         PanelUrls urls = PanelUrls.For(OldToken, user: null, FleetData.Empty with { Vpn = FleetData.Empty.Vpn with { Text = config } })!;
         SubscriptionRequest request = SubscriptionRequest.Read(Encoding.ASCII.GetBytes($"GET {target} HTTP/1.1\r\n\r\n"))!;
 
-        Assert.That(urls.ApplyPath(request.Queries.First(query => query.Token == OldToken), request.Directory).Form, Is.EqualTo(form));
+        Assert.That(urls.FormAt(request.Directory, request.Queries.First(query => query.Token == OldToken).Form), Is.EqualTo(form));
     }
 
     [Test]

@@ -30,7 +30,7 @@ public sealed class SubscriptionFormTests
     [TestCase("SFA/1.12.0", "", "Clash-Meta", 2)]
     [TestCase("SFA/1.12.0", "", "usage", null)]
     public void The_form_is_the_one_that_the_path_names_or_follows_from_the_app(string agent, string accept, string form, int? expected) =>
-        Assert.That(SubscriptionForms.For(new SubscriptionQuery(Id) { Agent = agent, Accept = accept, Form = form })?.Form, Is.EqualTo((SubscriptionForm?)expected));
+        Assert.That(SubscriptionForms.For(agent, form, accept)?.Form, Is.EqualTo((SubscriptionForm?)expected));
 
     [TestCase("SFA/1.14.0 (660; sing-box 1.14.0; language en_US)", "1.14")]
     [TestCase("SFA (sing-box 1.14.4; language en_US)", "1.14")]
@@ -40,7 +40,7 @@ public sealed class SubscriptionFormTests
     [TestCase("SFA/1.14.0-alpha.2 (640; sing-box 1.14.0-alpha.2; language en_US)", null)]
     [TestCase("Karing/1.2 (like; sing-box 1.14.0)", null)]
     public void Only_a_release_of_an_official_app_states_its_version_of_sing_box(string agent, string? version) =>
-        Assert.That(SubscriptionForms.For(new SubscriptionQuery(Id) { Agent = agent })!.Core!.Version?.ToString(), Is.EqualTo(version));
+        Assert.That(SubscriptionForms.For(agent)!.Core!.Version?.ToString(), Is.EqualTo(version));
 
     [TestCase("G", true)]
     [TestCase("GET /index.html", true)]

@@ -63,7 +63,8 @@ internal sealed class SubscriptionPortTests
     private static SubscriptionPort Find(string inbounds, string more = "", VpnRun run = VpnRun.Child) =>
         SubscriptionPort.Of(
             OperatorDocument.Parse($$"""{ "inbounds": [{{inbounds}}], {{more}} }""", "test").ToJson(),
-            new VpnSettings(443) { Run = run },
+            run,
+            443,
             "203.0.113.1"
         );
 }

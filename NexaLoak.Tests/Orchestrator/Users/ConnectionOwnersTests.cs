@@ -61,7 +61,7 @@ public sealed class ConnectionOwnersTests
     public void A_forwarded_request_belongs_to_the_new_and_the_ownerless_sockets_of_its_inbound()
     {
         ConnectionOwners owners = Owners();
-        TimeSpan later = TimeSpan.FromSeconds(ConnectionOwners.HandshakeSeconds + 1);
+        TimeSpan later = TimeSpan.FromSeconds(InboundLimits.HandshakeSeconds + 1);
         owners.Update([Entry(Bert, 0)], [Socket(1)], default);
         owners.Update([], [Socket(1), Socket(2)], default);
         owners.Update([Entry(Anna, 0, later), Entry("", 4, later)], [Socket(1), Socket(2), Socket(3), Socket(4), Socket(5, 444)], later);

@@ -230,13 +230,7 @@ public sealed class InboundLinkTests
         );
 
     private static IReadOnlyList<VpnInbound> Report(string inbounds, EngineKind kind = EngineKind.Xray, string version = "") =>
-        new InboundReport(
-            Config(inbounds),
-            "203.0.113.1",
-            "vpn.example.com",
-            ServerEngine.Of(kind, version),
-            new VpnSettings(443) { Run = VpnRun.Child }
-        ).Describe();
+        new InboundReport(Config(inbounds), "203.0.113.1", "vpn.example.com", ServerEngine.Of(kind, version), VpnRun.Child, 443).Describe();
 
     private static JsonObject Config(string inbounds)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -27,7 +28,9 @@ public sealed class EngineLogTests
     [TestCase("""{ "access": "/var/lib/nexaloak/access.log", "error": "/dev/stderr" }""", 0)]
     [TestCase("null", 0)]
     public void A_file_that_the_package_cannot_write_gets_a_warning(string log, int warnings) =>
-        Assert.That(AccessLog.WarnOfSandbox(JsonNode.Parse($$"""{ "log": {{log}} }""")!.AsObject()).Count(), Is.EqualTo(warnings));
+        Assert.That(
+            AccessLog.WarnOfSandbox(JsonNode.Parse($$"""{ "log": {{log}} }""")!.AsObject(), PackageLayout.DataDirectory).Count(),
+            Is.EqualTo(warnings));
 
     [Test]
     public void Addresses_are_masked_in_both_files()

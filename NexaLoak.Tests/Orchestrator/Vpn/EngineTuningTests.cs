@@ -77,7 +77,7 @@ public sealed class EngineTuningTests
         root.Part("routing").Items("rules").RemoveAll(rule => $"{rule!["outboundTag"]}" == Probes);
         root.Part("routing").Remove("balancers");
         root.Items("inbounds").RemoveAll(inbound => $"{inbound!["tag"]}" == ProbeRoute.RelayTag);
-        root["api"]?["services"]!.AsArray().RemoveAll(service => $"{service}" == EngineBalancers.Service);
+        root["api"]?["services"]!.AsArray().RemoveAll(service => $"{service}" == EngineApi.RoutingService);
         JsonObject policy = root.Part("policy");
         policy.Part("levels").Remove("204");
         root.Remove("policy");

@@ -24,8 +24,8 @@ internal sealed class SecondaryAddressTests
 
         IEnumerable<JsonNode?> bound = root["inbounds"]!.AsArray().Where(inbound => $"{inbound!["listen"]}" == Spare);
         Assert.That(bound.Select(inbound => $"{inbound!["tag"]}"), Is.EqualTo(["vision", "hysteria2"]));
-        Assert.That(SecondaryAddress.IsLost(TextOf(root), ServerWith(Spare)), Is.False);
-        Assert.That(SecondaryAddress.IsLost(TextOf(root), ServerWith("203.0.113.1")), Is.True);
+        Assert.That(SecondaryAddress.IsLost(TextOf(root), ServerWith(Spare).Machine()), Is.False);
+        Assert.That(SecondaryAddress.IsLost(TextOf(root), ServerWith("203.0.113.1").Machine()), Is.True);
         Assert.That(SecondaryAddress.Unbind(TextOf(root)), Is.EqualTo(before));
     }
 

@@ -79,7 +79,7 @@ internal sealed record Recording(string[] Answers, (string Name, string Text)[] 
         JsonObject root = configurator.Fill(document, Fleet);
         var engine = ServerEngine.Of(kind, kind is EngineKind.Xray ? "26.7.28" : "4.34.0");
         IReadOnlyList<ClientServer> entries = ClientServer.In(root, User, Address, Domain, "n1", engine);
-        var report = new InboundReport(root, Address, Domain, engine, settings);
+        var report = new InboundReport(root, Address, Domain, engine, settings.Run, settings.Port);
         (List<CheckedInbound> checks, var skipped) = InboundReader.Read(UserLists.Read(served), CheckUser, Domain, engine.IsXray);
         return new Recording(
             [

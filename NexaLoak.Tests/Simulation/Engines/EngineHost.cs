@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 
@@ -17,7 +17,7 @@ internal sealed class EngineHost(Timeline timeline, Machine machine, EngineShelf
 
     public void Adopt()
     {
-        if (machine.Process is { IsAlive: true } process && process.Config == UserLists.ReadFile(File))
+        if (machine.Process is { IsAlive: true } process && process.Config == ConfigFile.Read(File))
         {
             engines.Adopt(process.Engine);
         }
@@ -42,7 +42,7 @@ internal sealed class EngineHost(Timeline timeline, Machine machine, EngineShelf
         if (
             machine.Process is { IsAlive: true, IsHung: false, CannotListen: false } old
             && old.Age >= ReadTime
-            && old.Config == UserLists.ReadFile(File)
+            && old.Config == ConfigFile.Read(File)
             && old.Engine.Name == engine.Name
         )
         {

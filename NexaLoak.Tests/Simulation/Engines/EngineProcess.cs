@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 
 namespace NexaLoak.Tests.Simulation.Engines;
@@ -17,7 +18,7 @@ internal sealed class EngineProcess(Timeline timeline, Engine engine, string fil
     public Engine Engine => engine;
 
     /// <summary>Without the users.</summary>
-    public string Config { get; } = UserLists.ReadFile(file);
+    public string Config { get; } = ConfigFile.Read(file);
 
     public HashSet<string> Users { get; } = [.. UserLists.LabelsIn(File.ReadLines(file))];
 

@@ -7,7 +7,6 @@ using NexaLoak.Orchestrator.Features.Vpn.Certificates;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
@@ -73,7 +72,7 @@ internal sealed class VpnModule : IFeatureModule
             Page = NodeServices.PageSocketOf(configuration),
             IsExit = !isVoter,
             RunsEdgeProxy = isVoter && configuration.Edge is not null,
-            CheckUser = CheckAccess.UserFrom(configuration.Tls.Key),
+            CheckUser = VpnSite.CheckUserFrom(configuration.Tls.Key),
             UsersSocket = EngineSocket(configuration, "users.sock"),
             GateSocket = EngineSocket(configuration, "gate.sock"),
             SiteSocket = EngineSocket(configuration, "site.sock"),

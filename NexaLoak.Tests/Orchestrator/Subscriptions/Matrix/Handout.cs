@@ -30,7 +30,7 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
     public static Handout WithEach(IReadOnlyList<ClientServer> entries, DirectSites direct, string clashAgent)
     {
         ClientServer[] apart = [.. entries.Select((entry, index) => entry with { Location = $"{index:00} {entry.Title}" })];
-        SubscriptionFormat clash = SubscriptionForms.For(new SubscriptionQuery("") { Form = "clash", Agent = clashAgent })!;
+        SubscriptionFormat clash = SubscriptionForms.For(clashAgent, "clash")!;
         return new Handout(
             [.. entries.Select(ClientLinks.Of)],
             XrayProfile.Of(apart, direct),

@@ -49,7 +49,7 @@ internal sealed class SiteFiles : IDisposable
         JsonObject root = OperatorDocument
             .Parse($$"""{ "inbounds": [{{inbound}}], "nexaloak": { "site": {{options}} } }""", "test")
             .ToJson();
-        SiteMerger.Add(root, Server, Page, new CertificateFile(Server, Certificate), Names);
+        SiteMerger.Add(root, Server.Sockets, Page, () => new CertificateFile(Server, Certificate).ProvideFiles(Server.Domain), Names);
         return root;
     }
 

@@ -25,9 +25,9 @@ public sealed class EngineKindTests
     {
         var root = JsonNode.Parse("""{"inbounds":[{"streamSettings":{"Security":"reality"}}]}""")!.AsObject();
         string configuration = UserLists.Write(root, new Dictionary<string, ServedUser>());
-        EngineKinds.RequireFeatures(Engine.Named("Xray 26.7.28", "")!, configuration);
+        EngineKinds.RequireFeatures("Xray 26.7.28", configuration);
         Assert.That(
-            () => EngineKinds.RequireFeatures(Engine.Named("V2Ray 4.34.0", "")!, configuration),
+            () => EngineKinds.RequireFeatures("V2Ray 4.34.0", configuration),
             Throws.TypeOf<OperatorException>().With.Message.Contains("'nexaloak vpn engine install'")
         );
     }
@@ -65,7 +65,7 @@ public sealed class EngineKindTests
         async Task<string> StartAsync(EngineShelf engines, EngineKind kind)
         {
             var root = new JsonObject();
-            settings.MarkEngine(root, kind);
+            EngineKinds.Mark(root, kind, settings.Engine);
             string file = Path.Combine(v2ray.Folder, "vpn.json");
             await File.WriteAllTextAsync(file, UserLists.Write(root, new Dictionary<string, ServedUser>()));
             return (await engines.TakeAsync(file, default)).Name;

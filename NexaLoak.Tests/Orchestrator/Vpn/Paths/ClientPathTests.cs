@@ -163,7 +163,7 @@ internal sealed class ClientPathTests
         OperatorDocument config = OperatorDocument
             .Parse(Config(fields), "the config")
             .With([new("reality", RealityKey.Generate().PrivateKey)]);
-        return new InboundReport(config.ToJson(), "192.0.2.1", PathFleet.Domain, ServerEngine.LatestXray, new VpnSettings(443)).Describe()[
+        return new InboundReport(config.ToJson(), "192.0.2.1", PathFleet.Domain, ServerEngine.LatestXray, VpnRun.Elsewhere, 443).Describe()[
             0
         ];
     }

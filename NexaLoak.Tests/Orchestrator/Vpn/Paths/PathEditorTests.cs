@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -166,7 +167,7 @@ internal sealed class PathEditorTests
         root["inbounds"]![0]!["tag"] = "hysteria2";
         AccessSetup before = With(root);
 
-        AddedReserves.AddTo(root, 8443, 443);
+        AddedReserves.AddTo(root, RealityOptions.From([]), 8443, 443);
 
         OfferedLink[] links = OfferedPaths.Of(With(root));
         Assert.That(Links(With(root))[0], Is.EqualTo(Links(before).Single()));
@@ -189,7 +190,7 @@ internal sealed class PathEditorTests
     {
         JsonObject moved = AddedReserves.Move(PathEditor.Parse(Preset), 8443, 443);
         JsonObject added = JsonNode.Parse(PresetTemplates.Tls([]))!.AsObject();
-        AddedReserves.AddTo(added, 8443, 443);
+        AddedReserves.AddTo(added, RealityOptions.From([]), 8443, 443);
 
         string reality = PresetTemplates.Reality(moved, RealityOptions.From(moved) with { HasReserves = true }, 443);
 
@@ -215,7 +216,7 @@ internal sealed class PathEditorTests
     [TestCase("'port': 80, 'nexaloak': { 'public': { 'port': 2087 } }", "Port 2087")]
     public void Reserves_take_nothing_from_another_inbound(string fields, string expected) =>
         Assert.That(
-            () => AddedReserves.AddTo(JsonNode.Parse(PathFleet.Config(fields))!.AsObject(), 2087, 443),
+            () => AddedReserves.AddTo(JsonNode.Parse(PathFleet.Config(fields))!.AsObject(), RealityOptions.From([]), 2087, 443),
             Throws.TypeOf<OperatorException>().With.Message.Contains(expected)
         );
 

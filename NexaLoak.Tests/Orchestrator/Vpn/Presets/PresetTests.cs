@@ -78,7 +78,8 @@ public sealed class PresetTests
             "203.0.113.1",
             "vpn.example.com",
             ServerEngine.LatestXray,
-            settings
+            settings.Run,
+            settings.Port
         ).Describe();
 
         Assert.That((inbounds[0].Xray.Works, inbounds[0].SingBox.Works), Is.EqualTo((true, false)), "REALITY is strict and first");

@@ -35,7 +35,7 @@ internal sealed class FreezeHost(FreezeTracker tracker, VpnSite site, ILogger<Pr
 
     private async Task AcceptAsync(TcpListener listener, Action<Task> watch, CancellationToken cancellationToken)
     {
-        var relay = new ProbeRelay(new UnixDomainSocketEndPoint($"\0{ProbeRoute.SocketName(site)}"), tracker.BeginProbe, logger);
+        var relay = new ProbeRelay(new UnixDomainSocketEndPoint($"\0{ProbeRoute.SocketName(site.LocalId)}"), tracker.BeginProbe, logger);
         while (true)
         {
             Socket connection = await listener.AcceptSocketAsync(cancellationToken);

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -31,7 +32,7 @@ internal sealed class RunningConfiguration(IServiceHost host)
 
                 if (_version != (file.LastWriteTimeUtc, file.Length))
                 {
-                    _withoutUsers = UserLists.ReadFile(host.File);
+                    _withoutUsers = ConfigFile.Read(host.File);
                     _users = new HashSet<ulong>(_users.Count);
                     _users.UnionWith(UserLists.LabelsIn(File.ReadLines(host.File)).Select(FleetUsers.NumberIn));
                     _version = (file.LastWriteTimeUtc, file.Length);

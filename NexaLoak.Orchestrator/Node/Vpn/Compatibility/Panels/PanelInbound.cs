@@ -64,7 +64,7 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
             .Select(inbound => inbound.Cipher);
         user.Record.LinkSettings = new LinkSettings(
             Choose(user, "flow", flows, ToFlow),
-            Choose(user, "cipher", ciphers, cipher => ShadowsocksCiphers.Find(cipher)?.Name)
+            Choose(user, "cipher", ciphers, cipher => ShadowsocksCiphers.NameOf(cipher))
         ).Text;
     }
 

@@ -71,14 +71,14 @@ internal sealed class PanelLinks
         string cipher = inbound.Settings.Text("method") ?? "";
         bool hasCipher = protocol == "shadowsocks" && !Shadowsocks2022.IsCipher(cipher);
         var seat = new JsonObject { [UserSeat.KeyOf(protocol)] = group.Length == 0 ? "${user}" : $"${{user:{group}}}" };
-        return seat.With("method", hasCipher ? ShadowsocksCiphers.Find(cipher)?.Name ?? "chacha20-ietf-poly1305" : "");
+        return seat.With("method", hasCipher ? ShadowsocksCiphers.NameOf(cipher) ?? "chacha20-ietf-poly1305" : "");
     }
 
     /// <summary>A user's link for an inbound, as <see cref="OldLinkCheck"/> reads it; <c>null</c> if it is unknown.</summary>
     public ClientServer? Of(PanelInbound access) =>
         _byTag
             .GetValueOrDefault(access is { Is2022: true, HasOneKey: true } ? "" : access.Tag)
-            ?.With(new LinkSettings(PanelInbound.ToFlow(access.Flow ?? "") ?? "", ShadowsocksCiphers.Find(access.Cipher)?.Name ?? ""));
+            ?.With(new LinkSettings(PanelInbound.ToFlow(access.Flow ?? "") ?? "", ShadowsocksCiphers.NameOf(access.Cipher) ?? ""));
 
     /// <summary>Sets the links of a panel's user, unless the file has listed them.</summary>
     public PanelUser AddTo(PanelUser user)

@@ -22,9 +22,9 @@ internal static class CdnWays
 
     /// <summary>Adds them: last, or first when no server is known to be reached otherwise.</summary>
     /// <param name="direct">The direct ways to all servers.</param>
-    /// <param name="servers">The servers.</param>
+    /// <param name="obstacles">What is in the way to each server.</param>
     /// <param name="name">The name that leads through Cloudflare; empty for none.</param>
-    public static IReadOnlyList<ClientServer> Add(IReadOnlyList<ClientServer> direct, IReadOnlyList<OrderedServer> servers, string name)
+    public static IReadOnlyList<ClientServer> Add(IReadOnlyList<ClientServer> direct, IEnumerable<ReachClass> obstacles, string name)
     {
         ClientServer[] through = name.Length == 0 ? [] :
         [
@@ -36,6 +36,6 @@ internal static class CdnWays
                     Fingerprint = way.ConfiguredFingerprint ?? Fingerprints.Default,
                 }),
         ];
-        return servers.Any(server => server.Obstacle is ReachClass.Ok or ReachClass.Unknown) ? [.. direct, .. through] : [.. through, .. direct];
+        return obstacles.Any(obstacle => obstacle is ReachClass.Ok or ReachClass.Unknown) ? [.. direct, .. through] : [.. through, .. direct];
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 
@@ -21,6 +22,16 @@ internal sealed record Decoy(PortRange[] Ports, string Place, int Version)
         { Host.OwnAddress: { } address } place => new IPEndPoint(address, place.Port),
         var place => new DnsEndPoint(place.Host.Text, place.Port),
     };
+
+    /// <summary>Where a configuration leads everybody else, for each inbound that has a fallback to the node.</summary>
+    public static IReadOnlyList<Decoy> In(JsonObject root) =>
+    [
+        .. from inbound in root.Inbounds
+           from fallback in inbound.Fallbacks
+           where fallback.ContainsKey(GateFallback.Otherwise)
+           let front = new Front(inbound, fallback)
+           select new Decoy(inbound.Ports, front.Destination.Text, front.ProxyVersion),
+    ];
 
     // The address of a Unix socket has room for 108 bytes, and a path ends with a null.
     private static UnixDomainSocketEndPoint? OfPath(string path) =>

@@ -32,7 +32,7 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
         FleetUser? known = before.Users.Find(query.Token, Now);
 
         // The network is not part of the key: a phone changes networks, and any order of the servers is better than none.
-        SubscriptionFormat? form = SubscriptionForms.For(PanelUrls.For(query.Token, known, before)?.Apply(query) ?? query);
+        SubscriptionFormat? form = SubscriptionForms.For(query.Agent, query.Form, query.Accept, PanelUrls.For(query.Token, known, before));
         string variant = form?.Form is SubscriptionForm.Page ? $"{query.Language}/{ClientSystem.Of(query.Agent)?.Name}" : "";
 
         // One device's answer must not admit another. Only a voter knows whose token another panel has signed.

@@ -37,13 +37,4 @@ internal static class GateFallback
             inbound.EditStream("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
         }
     }
-
-    /// <summary>Where a configuration leads everybody else, for each inbound that has a fallback to the node.</summary>
-    public static IReadOnlyList<Decoy> Read(JsonObject root) =>
-    [
-        .. from inbound in root.Inbounds
-           from fallback in inbound.Fallbacks
-           where fallback.ContainsKey(Otherwise)
-           select new Decoy(inbound.Ports, fallback[Otherwise]?.ToString() ?? "", int.TryParse(fallback[OtherwiseVersion]?.ToString(), out int version) ? version : 0),
-    ];
 }

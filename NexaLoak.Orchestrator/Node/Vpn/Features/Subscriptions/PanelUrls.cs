@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -65,21 +64,8 @@ internal sealed record PanelUrls(
         && !value.AsSpan().ContainsAnyExceptInRange(' ', '~')
         && !value.Contains("${", StringComparison.Ordinal);
 
-    /// <summary>The query with the format that the panel served under a directory.</summary>
-    public SubscriptionQuery ApplyPath(SubscriptionQuery query, string directory) =>
-        Paths.TryGetValue(directory, out string? format) ? query with { Form = format } : query;
-
-    /// <summary>The query with the format that the panel gave to its app. A format in the URL and a browser's request count more.</summary>
-    public SubscriptionQuery Apply(SubscriptionQuery query) =>
-        query.Form.Length == 0
-        && SubscriptionForms.For(query) is { Form: not SubscriptionForm.Page }
-        && ClientApps.Find(query.Agent) is { } app
-        && Formats.TryGetValue(app.Name, out string? format)
-            ? query with
-            {
-                Form = format,
-            }
-            : query;
+    /// <summary>The format that the panel served under a directory, or else the one that the URL names.</summary>
+    public string FormAt(string directory, string named) => Paths.GetValueOrDefault(directory, named);
 
     private static PanelUrls Parse(string config)
     {

@@ -7,7 +7,6 @@ using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
@@ -34,8 +33,6 @@ internal sealed class SubscriptionDesk(
     private const string NoServer = "No server is set up for this account. Contact your provider";
     private const string Waiting = "No server is free for this account yet. Update the subscription later";
 
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
-
     private volatile ParsedConfig? _config;
 
     /// <inheritdoc/>
@@ -50,7 +47,7 @@ internal sealed class SubscriptionDesk(
             return null;
         }
 
-        SubscriptionFormat? format = SubscriptionForms.For(PanelUrls.For(query.Token, user, fleet)?.Apply(query) ?? query);
+        SubscriptionFormat? format = SubscriptionForms.For(query.Agent, query.Form, query.Accept, PanelUrls.For(query.Token, user, fleet));
         bool isAssignment = ServerAssignment.IsMeant(query);
         bool listsServers = (isAssignment || format is { Form: not SubscriptionForm.Page })
             && (user.IsServed(now) || LapsedAccounts.KeepsEntries(user, fleet.Traffic, now));
@@ -77,7 +74,8 @@ internal sealed class SubscriptionDesk(
         ];
         IReadOnlyList<ClientServer> all =
         [
-            .. CdnWays.Add(direct, order, fleet.Names.Proxied).Select(entry => entry with { Title = Locations.TitleOf(entry, user.Name) })
+            .. CdnWays.Add(direct, order.Select(server => server.Obstacle), fleet.Names.Proxied)
+                .Select(entry => entry with { Title = Locations.TitleOf(entry, user.Name) })
 
                 // A profile has a group for each location, and a group has only as many entries as failover needs.
                 .Select(entry => panel is { KeepsEntries: true } && !entry.IsByName ? entry with { Location = entry.Title } : entry),
@@ -109,21 +107,7 @@ internal sealed class SubscriptionDesk(
                     ShowsServers = !HardwareIds.AreRequired(fleet, user),
                 },
                 query.Language)),
-            SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),
-            SubscriptionForm.SingBox => (
-                "application/json; charset=utf-8",
-                SingBoxProfile.Of(servers, config.Direct, config.Failover, format.Core?.Version, opensCache: !format.ManagesCore)
-                    .ToJsonString(Readable)),
-            SubscriptionForm.Clash => (
-                "text/yaml; charset=utf-8",
-                ClashProfile.Write(servers, config.Direct, config.Failover, format.Core, hasLocalProxy: !format.ManagesCore)),
-
-            // Indentation would double its size.
-            SubscriptionForm.Xray => (
-                "application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct, config.Failover, format.Core).ToJsonString()),
-
-            // A panel lists every link, and an app may have a second core for some, as v2rayNG has for Hysteria2.
-            _ => ("text/plain; charset=utf-8", LinkList.Of(servers, panel is { KeepsEntries: true } ? ClientCore.Xray : format.Core)),
+            _ => format.Write(servers, config.Direct, config.Failover, listsAll: panel is { KeepsEntries: true }),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
         var headers = new Dictionary<string, string>
@@ -185,7 +169,7 @@ internal sealed class SubscriptionDesk(
 
         // The request may have come through an exit node that runs its engine, although this voter does not.
         JsonObject root = OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson();
-        SubscriptionPort port = SubscriptionPort.Of(root, settings with { Run = VpnRun.Child }, site.Address.ToString());
+        SubscriptionPort port = SubscriptionPort.Of(root, VpnRun.Child, settings.Port, site.Address.ToString());
         return _config = new ParsedConfig(fleet.Vpn.Text, port, DirectSites.In(root), FleetOptions.FailoverOf(root));
     }
 

@@ -8,14 +8,20 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 internal static partial class SubscriptionForms
 {
     /// <summary>The form that the path names, or else the best one for the app.</summary>
+    /// <param name="agent">The request's User-Agent.</param>
+    /// <param name="named">The form in the URL; empty for none.</param>
+    /// <param name="accept">The request's Accept header.</param>
+    /// <param name="panel">For a replaced panel's URL, what that gave each app. A form in the URL and a browser count more.</param>
     /// <returns><c>null</c> if the path names an unknown form.</returns>
-    public static SubscriptionFormat? For(SubscriptionQuery query)
+    public static SubscriptionFormat? For(string agent, string named = "", string accept = "", PanelUrls? panel = null)
     {
-        ClientApp? app = ClientApps.Find(query.Agent);
-        Version? version = UserAgent.Parse(query.Agent).Version;
+        ClientApp? app = ClientApps.Find(agent);
+        Version? version = UserAgent.Parse(agent).Version;
         ClientCore? core = app is null ? ClientCore.Xray : app.CoreFor(version);
         bool managesCore = app is { ManagesCore: true };
-        string name = query.Form.ToLowerInvariant().Replace('_', '-');
+        bool isBrowser = accept.Contains("text/html", StringComparison.OrdinalIgnoreCase);
+        named = named.Length > 0 || isBrowser ? named : panel?.Formats.GetValueOrDefault(app?.Name ?? "") ?? "";
+        string name = named.ToLowerInvariant().Replace('_', '-');
         SubscriptionForm? form = name switch
         {
             "links" or "links-base64" or "v2ray" => SubscriptionForm.Links,
@@ -23,7 +29,7 @@ internal static partial class SubscriptionForms
             "clash" or "clash-meta" or "mihomo" or "stash" => SubscriptionForm.Clash,
             "xray" or "v2ray-json" or "json" => SubscriptionForm.Xray,
             "outline" => SubscriptionForm.Outline,
-            "" when query.Accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) => SubscriptionForm.Page,
+            "" when isBrowser => SubscriptionForm.Page,
             "" => app?.FormFor(version) ?? SubscriptionForm.Links,
             _ => null,
         };
@@ -32,11 +38,11 @@ internal static partial class SubscriptionForms
             null => null,
             SubscriptionForm.Links => new(form.Value, core),
             SubscriptionForm.Xray => new(form.Value, core is { IsXray: true } ? core : ClientCore.Xray),
-            SubscriptionForm.SingBox => new(form.Value, ClientCore.SingBox with { Version = SingBoxVersion(query.Agent) }, managesCore),
+            SubscriptionForm.SingBox => new(form.Value, ClientCore.SingBox with { Version = SingBoxVersion(agent) }, managesCore),
             SubscriptionForm.Clash when core == ClientCore.Stash || (name == "stash" && app is null) =>
                 new(form.Value, ClientCore.Stash),
             SubscriptionForm.Clash => new(
-                form.Value, ClientCore.Clash with { Version = MihomoVersion(query.Agent, app, version) }, managesCore),
+                form.Value, ClientCore.Clash with { Version = MihomoVersion(agent, app, version) }, managesCore),
             _ => new(form.Value, Core: null),
         };
     }

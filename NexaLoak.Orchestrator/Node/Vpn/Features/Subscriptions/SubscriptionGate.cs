@@ -180,7 +180,7 @@ internal sealed partial class SubscriptionGate(
             bool mayNeedIpv6 = source is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } || IsOwn(source);
             query = query with { Network = network, Country = country, MayNeedIpv6 = mayNeedIpv6 };
             PanelUrls? panel = PanelUrls.For(query.Token, users.Find(query.Token, now), state.View.Fleet);
-            query = panel?.ApplyPath(query, request.Directory) ?? query;
+            query = query with { Form = panel?.FormAt(request.Directory, query.Form) ?? query.Form };
             return await subscriptions.FindAsync(query, cancellationToken);
         }
         catch (OperatorException error)
@@ -250,7 +250,7 @@ internal sealed partial class SubscriptionGate(
         (DateTime ReadAt, IReadOnlyList<Decoy> All) decoys = _decoys;
         if (decoys.ReadAt != changed)
         {
-            _decoys = decoys = (changed, GateFallback.Read(UserLists.Read(UserLists.ReadFile(host.File))));
+            _decoys = decoys = (changed, Decoy.In(UserLists.Read(ConfigFile.Read(host.File))));
         }
 
         return decoys.All.FirstOrDefault(decoy => decoy.Ports.Any(range => range.Contains(port ?? 0))) ?? (decoys.All.Count > 0 ? decoys.All[0] : null);

@@ -30,7 +30,7 @@ internal static class SubscriptionPath
 
         if (
             segments is [.., var token, var form]
-            && (form is ServerAssignment.Form or Info || SubscriptionForms.For(new SubscriptionQuery(token) { Form = form }) is not null)
+            && (form is ServerAssignment.Form or Info || SubscriptionForms.For(agent: "", form) is not null)
         )
         {
             Add(readings, token, form);

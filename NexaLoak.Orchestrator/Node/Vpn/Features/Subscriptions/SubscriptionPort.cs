@@ -27,11 +27,12 @@ internal sealed record SubscriptionPort(int? Port, string? Problem)
 
     /// <summary>Finds it: a pure function.</summary>
     /// <param name="document">The operator's config with its <c>nexaloak</c> keys, with or without its placeholders filled in.</param>
-    /// <param name="settings">The server's settings.</param>
+    /// <param name="run">Who runs the server's engine.</param>
+    /// <param name="vpnPort">Its <c>vpn.port</c>.</param>
     /// <param name="address">The server's address.</param>
-    public static SubscriptionPort Of(JsonObject document, VpnSettings settings, string address) =>
-        settings.Run is not VpnRun.Child ? NotRunByNode
-        : WebPort.In(document, settings.Port, address).FirstOrDefault(one => one is { Port: > 0, IsPublic: true, HasSubscriptions: true })
+    public static SubscriptionPort Of(JsonObject document, VpnRun run, int vpnPort, string address) =>
+        run is not VpnRun.Child ? NotRunByNode
+        : WebPort.In(document, vpnPort, address).FirstOrDefault(one => one is { Port: > 0, IsPublic: true, HasSubscriptions: true })
             is { } found
             ? new SubscriptionPort(found.Port, null) { Conflict = ConflictOn(found) }
         : new SubscriptionPort(null, $"No public inbound has VLESS or Trojan over TCP with TLS, or REALITY with the node's site. {Remedy}");

@@ -43,7 +43,7 @@ internal sealed class TrafficReporter(
             // If saving fails, the counts stay in memory and are saved with the next reading.
             // An overloaded engine keeps its counters for a later reading, and the status already names the cause.
             bool hasFailed = !await meter.ReadAsync(cancellationToken) && !Overload.IsReported(state.View.Fleet, site.Node)
-                && await host.IsRunningAsync(cancellationToken) && EngineApi.IsOpenIn(host.File);
+                && await host.IsRunningAsync(cancellationToken) && File.Exists(host.File) && EngineApi.IsOpenIn(File.ReadLines(host.File));
             _failingSince = hasFailed ? _failingSince ?? Time.GetTimestamp() : null;
         }
 

@@ -10,9 +10,6 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// </remarks>
 internal sealed class ConnectionOwners(ListenerPorts ports)
 {
-    /// <summary>The longest expected time between a connection's start and its first line in the log.</summary>
-    public const int HandshakeSeconds = 3;
-
     private readonly Dictionary<ulong, Tracked> _sockets = [];
 
     /// <summary>Whether no socket is tracked.</summary>
@@ -90,7 +87,7 @@ internal sealed class ConnectionOwners(ListenerPorts ports)
 
     private void Guess(List<AccessEntry> hidden, Tracked[] open)
     {
-        TimeSpan handshake = TimeSpan.FromSeconds(HandshakeSeconds);
+        TimeSpan handshake = TimeSpan.FromSeconds(InboundLimits.HandshakeSeconds);
         TimeSpan earliest = hidden.Min(entry => entry.Time) - handshake;
         foreach (Tracked socket in open.Where(socket => !socket.IsNamed))
         {

@@ -100,8 +100,8 @@ internal sealed class EngineUsers : IEngineUsers
             "hysteria" => Typed("proxy.hysteria.account.Account", new HysteriaAccount { Auth = change.Id }),
             "shadowsocks" when seat.Cipher2022.Length > 0 =>
                 Typed("proxy.shadowsocks_2022.Account", new Shadowsocks2022Account { Key = change.Id }),
-            "shadowsocks" when ShadowsocksCiphers.Find(seat.Client.Text("method")) is { } cipher =>
-                Typed("proxy.shadowsocks.Account", new ShadowsocksAccount { Password = change.Id, CipherType = cipher.Type }),
+            "shadowsocks" when CipherOf(seat) is { } cipher =>
+                Typed("proxy.shadowsocks.Account", new ShadowsocksAccount { Password = change.Id, CipherType = cipher }),
 
             // An account of the wrong type crashes Xray.
             _ => throw new RpcException(new Status(StatusCode.Unimplemented, $"the inbound {seat.Inbound} has an unsupported protocol")),
@@ -112,4 +112,13 @@ internal sealed class EngineUsers : IEngineUsers
     private TypedMessage Typed(string type, IMessage message) => new() { Type = _types + type, Value = message.ToByteString() };
 
     private static uint Number(JsonNode? node) => node is JsonValue value && value.TryGetValue(out uint number) ? number : 0;
+
+    private static ShadowsocksCipher? CipherOf(UserSeat seat) => ShadowsocksCiphers.NameOf(seat.Client.Text("method")) switch
+    {
+        "aes-128-gcm" => ShadowsocksCipher.Aes128Gcm,
+        "aes-256-gcm" => ShadowsocksCipher.Aes256Gcm,
+        "chacha20-ietf-poly1305" => ShadowsocksCipher.Chacha20Poly1305,
+        "xchacha20-ietf-poly1305" => ShadowsocksCipher.Xchacha20Poly1305,
+        _ => null,
+    };
 }

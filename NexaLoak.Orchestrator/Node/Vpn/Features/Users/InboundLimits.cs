@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -15,6 +15,9 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
     /// <summary>What does not hold behind the edge proxy, with any inbound.</summary>
     public const string BehindEdgeProxy =
         "behind this server's edge proxy, all devices of a user count as one. Let users with a device limit connect directly.";
+
+    /// <summary>The longest expected time between a connection's start and its first line in the log.</summary>
+    public const int HandshakeSeconds = 3;
 
     private const string UseChild = "Set vpn.run to child.";
     private const string ProxyAddress = "The engine sees the proxy's address instead of the client's, so devices are miscounted.";
@@ -49,7 +52,7 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
         }
 
         InboundLimits limits = Of(inbound, address, engine);
-        return engine is EngineKind.Xray && Splice.IsForced(inbound) && seats.Any(seat => $"{seat["flow"]}".Length > 0)
+        return engine is EngineKind.Xray && SpliceSettings.IsForced(inbound) && seats.Any(seat => $"{seat["flow"]}".Length > 0)
             ? limits with
             {
                 Quota =
@@ -127,7 +130,7 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
             : ("X-Forwarded-For", "Have the proxy drop that header to disconnect only the user; devices are then miscounted.");
         string others =
             $"With {source} the engine does not log the proxy's socket, so connections that other users opened up to "
-            + $"{ConnectionOwners.HandshakeSeconds} s before one of the user's requests end too. {remedy}";
+            + $"{HandshakeSeconds} s before one of the user's requests end too. {remedy}";
         if (!readsHeader || !inbound.Transport.IsMultiplexed)
         {
             return AllHold with { Disconnect = others };

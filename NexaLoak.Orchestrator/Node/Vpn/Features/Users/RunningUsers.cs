@@ -64,7 +64,7 @@ internal sealed partial class RunningUsers(
             // After a failure, or a change of the file by anything else, only the file tells whom the engine has.
             FleetUsers? known = _file == FileVersion() ? _done : null;
             _done = null;
-            _root = known is null ? UserLists.Read(UserLists.ReadFile(host.File)) : _root;
+            _root = known is null ? UserLists.Read(ConfigFile.Read(host.File)) : _root;
             _listsOnline = EngineApi.ListsOnlineUsers(_root);
             var update = new UserUpdate(_root);
 
@@ -145,7 +145,7 @@ internal sealed partial class RunningUsers(
         int? toldRun = await TryTellAsync(update, latest, isProgress, stopping);
         try
         {
-            await host.ConfigureAsync(file => UserLists.Write(file, _root, update.Users.EnumerateServed(update.AtUnixMs)), stopping);
+            await host.ConfigureAsync(file => ConfigFile.Write(file, _root, update.Users.EnumerateServed(update.AtUnixMs)), stopping);
             _unsaved.Clear();
         }
         finally

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -16,11 +17,6 @@ internal static class UserLists
     // Only a user's line has this form. The operator's strings may contain the prefix too, but their quotes are escaped.
     private const string Email = "\"email\":\"";
     private const string UserMark = Email + FleetUsers.LabelPrefix;
-
-    private const int BufferChars = 16 << 10;
-
-    // Random, so that no string of the operator's config contains it.
-    private static readonly string Here = $"nexaloak-users-{Guid.NewGuid():N}-";
 
     /// <summary>Reads a configuration, but for the fleet's users.</summary>
     /// <exception cref="JsonException">It is none.</exception>
@@ -48,9 +44,6 @@ internal static class UserLists
         return text.ToString(0, text.Length - 1);
     }
 
-    /// <summary>The configuration in a file without the fleet's users, who are never in memory together.</summary>
-    public static string ReadFile(string file) => string.Join('\n', File.ReadLines(file).Where(line => !IsUser(line)));
-
     /// <summary>The labels of the users in the lines of a configuration, once for each inbound.</summary>
     public static IEnumerable<string> LabelsIn(IEnumerable<string> lines) =>
         from line in lines
@@ -58,39 +51,36 @@ internal static class UserLists
         let begin = line.LastIndexOf(UserMark, StringComparison.Ordinal) + Email.Length
         select line[begin..line.IndexOf('"', begin)];
 
-    /// <summary>Takes the secrets of the configuration in a file out of a message, including the users' passwords.</summary>
-    public static string HideSecrets(string message, string file) =>
-        File.ReadLines(file).Where(IsUser)
-            .Aggregate(PrivateValues.Hide(message, ReadFile(file)), (text, user) => PrivateValues.Hide(text, user.TrimEnd(',')));
-
     /// <summary>Writes a configuration with those users who have a seat in it.</summary>
     /// <param name="root">The configuration. Its users' seats were set apart.</param>
     /// <param name="served">Who is let in.</param>
     public static string Write(JsonObject root, IEnumerable<KeyValuePair<string, ServedUser>> served)
     {
-        using var content = new MemoryStream();
-        Write(content, root, served);
-        return Encoding.UTF8.GetString(content.ToArray());
+        using var text = new StringWriter();
+        Write(text, root, served);
+        return text.ToString();
     }
 
-    /// <summary>The same into a stream. The users are enumerated once for each inbound.</summary>
-    public static void Write(Stream content, JsonObject root, IEnumerable<KeyValuePair<string, ServedUser>> served)
+    /// <summary>The same into a writer. The users are enumerated once for each inbound.</summary>
+    public static void Write(TextWriter text, JsonObject root, IEnumerable<KeyValuePair<string, ServedUser>> served)
     {
         UserSeat[][] inbounds = [.. UserSeat.In(root).GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
         var copy = (JsonObject)root.DeepClone();
+
+        // No string of a config contains that config's own hash.
+        string here = Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(root.ToJsonString())));
         foreach ((int number, UserSeat[] seats) in inbounds.Index())
         {
             copy.Inbounds.First(inbound => inbound.Tag == seats[0].Inbound).Json.Part("settings").Items("clients")
-                .Insert(0, string.Create(CultureInfo.InvariantCulture, $"{Here}{number}"));
+                .Insert(0, string.Create(CultureInfo.InvariantCulture, $"{here}{number}"));
         }
 
-        using var text = new StreamWriter(content, bufferSize: BufferChars, leaveOpen: true);
         string separator = "";
         foreach (ReadOnlySpan<char> line in copy.ToJsonString(ReadableJson.Options).AsSpan().EnumerateLines())
         {
-            if (line.IndexOf(Here, StringComparison.Ordinal) is >= 0 and var begin)
+            if (line.IndexOf(here, StringComparison.Ordinal) is >= 0 and var begin)
             {
-                int number = int.Parse(line[(begin + Here.Length)..line.LastIndexOf('"')], CultureInfo.InvariantCulture);
+                int number = int.Parse(line[(begin + here.Length)..line.LastIndexOf('"')], CultureInfo.InvariantCulture);
                 WriteUsers(text, inbounds[number], served, line[..(begin - 1)], isLast: line[^1] != ',');
             }
             else
@@ -102,10 +92,11 @@ internal static class UserLists
         }
     }
 
-    private static bool IsUser(string line) => line.Contains(UserMark, StringComparison.Ordinal);
+    /// <summary>Whether a line has one of the fleet's users.</summary>
+    public static bool IsUser(string line) => line.Contains(UserMark, StringComparison.Ordinal);
 
     private static void WriteUsers(
-        StreamWriter text, UserSeat[] seats, IEnumerable<KeyValuePair<string, ServedUser>> served, ReadOnlySpan<char> indent, bool isLast)
+        TextWriter text, UserSeat[] seats, IEnumerable<KeyValuePair<string, ServedUser>> served, ReadOnlySpan<char> indent, bool isLast)
     {
         Dictionary<string, (string Before, string Between)>[] forms = [.. seats.Select(_ => new Dictionary<string, (string, string)>())];
         string comma = "";

@@ -294,7 +294,12 @@ internal sealed class UserService(
     private SubscriptionPort FindSubscriptionPort(FleetData fleet) =>
         site.GateSocket.Length == 0 ? SubscriptionPort.NotRunByNode
         : fleet.Vpn.Version == 0 ? new SubscriptionPort(null, VpnOperations.NoDocument)
-        : SubscriptionPort.Of(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson(), settings, site.Address.ToString());
+        : SubscriptionPort.Of(
+            OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson(),
+            settings.Run,
+            settings.Port,
+            site.Address.ToString()
+        );
 
     private FleetUser Find(string name) => UserLookup.Get(requests.Fleet.Users, name);
 

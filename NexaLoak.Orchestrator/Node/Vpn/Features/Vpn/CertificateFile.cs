@@ -30,6 +30,9 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
         return [.. DomainCertificates.Rank([.. all.Select(one => one.Pem)], mainName).Select(index => all[index])];
     }
 
+    /// <summary>Only their paths; none without a certificate.</summary>
+    public string[] ProvideFiles(string mainName) => Content.Length == 0 ? [] : [.. ProvideAll(mainName).Select(one => one.File)];
+
     // Other certificates have other file names, so that the service notices.
     private (string File, string Pem)[] WriteAll()
     {

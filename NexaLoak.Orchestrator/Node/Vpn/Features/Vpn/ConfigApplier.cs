@@ -99,7 +99,7 @@ internal sealed partial class ConfigApplier(
 
         if (await RevertConfigAsync(stopping))
         {
-            (Applied, _groups) = (Stable, GroupsIn(UserLists.ReadFile(host.File)));
+            (Applied, _groups) = (Stable, GroupsIn(ConfigFile.Read(host.File)));
             reporter.OnAccepted(fleet.Vpn.Version, hasNewEngine ? fleet.Engine.Name : reporter.Report.Engine);
             reporter.Attempt = Stable.ToAttempt();
         }

@@ -1,5 +1,3 @@
-using NexaLoak.Orchestrator.Features.Users;
-
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
 /// <summary>An engine's configuration. With all users it has megabytes per inbound, so that form is only ever streamed.</summary>
@@ -8,7 +6,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 internal sealed record EngineConfiguration(string WithoutUsers, Action<Stream> WriteTo)
 {
     /// <summary>The one in a file, which must not change while the result is in use.</summary>
-    public static EngineConfiguration In(string file) => new(UserLists.ReadFile(file), content =>
+    public static EngineConfiguration In(string file) => new(ConfigFile.Read(file), content =>
         {
             using FileStream source = File.OpenRead(file);
             source.CopyTo(content);

@@ -19,8 +19,9 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 /// <param name="address">This server's address.</param>
 /// <param name="domain">The service's domain.</param>
 /// <param name="engine">This server's engine.</param>
-/// <param name="settings">This server's settings.</param>
-internal sealed class InboundReport(JsonObject root, string address, string domain, ServerEngine engine, VpnSettings settings)
+/// <param name="run">Who runs that.</param>
+/// <param name="vpnPort">This server's <c>vpn.port</c>.</param>
+internal sealed class InboundReport(JsonObject root, string address, string domain, ServerEngine engine, VpnRun run, int vpnPort)
 {
     private readonly InboundParser _parser = new(address, domain, engine);
 
@@ -52,7 +53,7 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
 
         ClientPath[] paths = ClientPath.Of(inbound);
         (ClientServer? server, VpnFeature link) = LinkOf(inbound, paths[0]);
-        InboundLimits limits = InboundLimits.Of(inbound, address, engine.Kind, settings.Run);
+        InboundLimits limits = InboundLimits.Of(inbound, address, engine.Kind, run);
         return new VpnInbound(
             name,
             HasUsers: true,
@@ -126,7 +127,7 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
 
     private VpnFeature Subscription()
     {
-        SubscriptionPort found = SubscriptionPort.Of(root, settings, address);
+        SubscriptionPort found = SubscriptionPort.Of(root, run, vpnPort, address);
         return (found.Problem ?? found.Conflict) is { } reason ? Unless(reason) : new VpnFeature(Works: true, $"port {found.Port}");
     }
 

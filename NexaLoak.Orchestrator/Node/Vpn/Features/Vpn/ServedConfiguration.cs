@@ -37,7 +37,7 @@ internal sealed class ServedConfiguration(FleetState state, VpnReporter reporter
         {
             if (new FileInfo(host.File).Length > MaxShownBytes)
             {
-                JsonObject root = UserLists.Read(UserLists.ReadFile(host.File));
+                JsonObject root = UserLists.Read(ConfigFile.Read(host.File));
                 root["nexaloakNote"] = $"The fleet's users are too many to show. They are in {host.File}.";
                 return PrivateValues.Strip(root.ToJsonString());
             }

@@ -233,7 +233,7 @@ internal sealed partial class VpnConfigController(
     // A new configuration needs a leader, and the other inbounds must serve without one.
     private async Task ReleaseLostAddressAsync(CancellationToken stopping)
     {
-        if (File.Exists(host.File) && SecondaryAddress.IsLost(UserLists.ReadFile(host.File), site))
+        if (File.Exists(host.File) && SecondaryAddress.IsLost(ConfigFile.Read(host.File), site.Machine()))
         {
             byte[] unbound = Encoding.UTF8.GetBytes(SecondaryAddress.Unbind(await File.ReadAllTextAsync(host.File, stopping)));
             await host.ConfigureAsync(content => content.Write(unbound), stopping);
@@ -246,7 +246,7 @@ internal sealed partial class VpnConfigController(
     {
         try
         {
-            string configuration = File.Exists(host.File) ? UserLists.ReadFile(host.File) : "";
+            string configuration = File.Exists(host.File) ? ConfigFile.Read(host.File) : "";
             while (!ready.IsCompleted && !stopping.IsCancellationRequested)
             {
                 ulong applied = state.View.AppliedIndex;

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
@@ -32,15 +31,6 @@ internal sealed class VpnConfigurator(
 
     private static readonly TimeSpan MaxStartupTime = TimeSpan.FromSeconds(30);
 
-    // What each release added to the operator's config.
-    private enum Generation
-    {
-        BeforeSiteRoutes,
-        BeforeTuning,
-        BeforeAllSpellings,
-        Current,
-    }
-
     /// <summary>
     /// How long the engine may need until it listens: twice the duration of its last test, which loads the same files. It is significant
     /// with large geo files, and on a busy server.
@@ -69,7 +59,7 @@ internal sealed class VpnConfigurator(
         : fleet.Nodes.GetValueOrDefault(site.Node)?.Address ?? site.Address.ToString();
 
     /// <summary>Whether that is a <see cref="SecondaryAddress"/>.</summary>
-    public bool HasSecondaryAddress(FleetData fleet) => SecondaryAddress.Is(AddressIn(fleet), site);
+    public bool HasSecondaryAddress(FleetData fleet) => site.IsSecondary(AddressIn(fleet));
 
     /// <summary>Whether this is a private server, whose site answers only through the tunnel: it has the domain's certificate.</summary>
     public bool HidesSite(FleetData fleet) => Disclosure.HidesDomain(fleet, site.Node, site.IsExit);
@@ -94,18 +84,25 @@ internal sealed class VpnConfigurator(
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
     public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null)
     {
-        if (TryKeep(Generation.Current) is { } running)
+        ServerConfig config = ConfigFor(fleet, kind ?? engines.Kind);
+        if (TryKeep(config) is { } running)
         {
             adopted!.Omitted = [];
             return running;
         }
 
         // An upgrade must not disconnect users, so an engine of an earlier release keeps its config until that changes for another reason.
-        return TryKeep(Generation.BeforeAllSpellings) ?? TryKeep(Generation.BeforeTuning) ?? TryKeep(Generation.BeforeSiteRoutes)
-            ?? Build(document, inside, fleet, kind ?? engines.Kind, Generation.Current);
+        return config.Earlier(adopted?.Omitted ?? []).Select(TryKeep).FirstOrDefault(kept => kept is not null) ?? Build(config, inside);
 
-        string? TryKeep(Generation generation) => adopted?.TryKeep(
-            inside, Needed(fleet), Inside([], []), blocked => Build(document, blocked, fleet, kind ?? engines.Kind, generation));
+        string? TryKeep(ServerConfig one) => adopted?.TryKeep(inside, Needed(fleet), Inside([], []), blocked => Build(one, blocked));
+
+        string Build(ServerConfig one, IReadOnlyList<string> blocked)
+        {
+            JsonObject root = Fill(document, fleet);
+            CertificateList.Expand(root, certificate, NamesIn(fleet)[0]);
+            one.AddTo(root, document.Inputs.Users, settings.Run is VpnRun.Child ? document.Inputs.Files : [], blocked);
+            return UserLists.Write(root, fleet.Users.Served(time.GetUtcNow().ToUnixTimeMilliseconds()));
+        }
     }
 
     /// <summary>Like <see cref="Merge"/>, but the users are added only while the configuration is written.</summary>
@@ -113,82 +110,19 @@ internal sealed class VpnConfigurator(
     {
         string text = Merge(document, inside, fleet with { Users = FleetUsers.None }, kind);
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        return new EngineConfiguration(text, content => UserLists.Write(content, UserLists.Read(text), fleet.Users.EnumerateServed(now)));
+        return new EngineConfiguration(text, content => ConfigFile.Write(content, UserLists.Read(text), fleet.Users.EnumerateServed(now)));
     }
 
-    private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind, Generation generation)
-    {
-        bool hasReleasedRoutes = generation is Generation.BeforeSiteRoutes;
-        IReadOnlyList<string> omitted = generation is Generation.Current ? [] : adopted!.Omitted;
-        JsonObject root = Fill(document, fleet);
-        CertificateList.Expand(root, certificate, NamesIn(fleet)[0]);
-        if (HidesSite(fleet))
+    private ServerConfig ConfigFor(FleetData fleet, EngineKind kind) =>
+        new(kind, settings.Engine, settings.Port, AddressIn(fleet), site.Sockets, site.CheckUser(), fleet.Bans.Page)
         {
-            SiteOptions.ListenOnLoopback(root);
-        }
-
-        if (IsPrivate(fleet))
-        {
-            HysteriaInbounds.RemoveFrom(root);
-        }
-        else if (HasSecondaryAddress(fleet))
-        {
-            SecondaryAddress.Bind(root, AddressIn(fleet));
-        }
-
-        SiteRoute route = hasReleasedRoutes ? RouteToSite(root, fleet) with { MayConnect = _ => false } : RouteToSite(root, fleet);
-        string[] beforeSite = hasReleasedRoutes ? [] : [.. root.Inbounds.Where(SiteInbounds.FallsBack).Select(inbound => inbound.Tag)];
-        var names = new SiteNames(NamesIn(fleet), HidesSite(fleet), admin?.Provide(fleet) ?? "");
-        SiteMerger.Add(root, site with { Domain = NamesIn(fleet)[0] }, fleet.Bans.Page, certificate, names);
-        UserSeat.SetApart(root);
-        string[] seats = [.. UserSeat.In(root).Select(seat => seat.Inbound).Distinct()];
-        PageFallback.Add(root, fleet.Bans.Page, site.Page);
-        settings.MarkEngine(root, kind);
-        GeoFolder.Mark(root, settings.Run is VpnRun.Child ? document.Inputs.Files : []);
-        UserRules.Translate(root, document.Inputs.Users, kind);
-        Sniffing.Adapt(root, kind);
-        if (kind is EngineKind.Xray && generation > Generation.BeforeTuning && seats.Length > 0)
-        {
-            SendQueue.Limit(root);
-            if (!omitted.Contains(ProbeRoute.Tag))
-            {
-                ProbeRoute.Add(root);
-            }
-        }
-
-        ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(site.LocalId), route);
-        CheckAccess.Add(root, site.CheckUser());
-        if (seats.Length > 0 && site.UsersSocket.Length > 0)
-        {
-            EngineApi.Open(root, site.UsersSocket);
-            ProbeRoute.AddRelay(root, seats, site);
-            AccessLog.Enable(root);
-            FallbackAddresses.Pass(root, [.. seats.Except(omitted)], kind);
-        }
-
-        if (site.GateSocket.Length > 0)
-        {
-            // The site outlives the node, so nothing of the node may stand in front of it.
-            GateFallback.Add(root, [.. seats.Except(beforeSite)], site.GateSocket);
-        }
-
-        FleetOptions.Remove(root);
-        return UserLists.Write(root, fleet.Users.Served(time.GetUtcNow().ToUnixTimeMilliseconds()));
-    }
-
-    private SiteRoute RouteToSite(JsonObject root, FleetData fleet)
-    {
-        string address = AddressIn(fleet);
-        IReadOnlyList<WebPort> ports = WebPort.In(root, settings.Port, address);
-
-        // If the site listens on one address, another program may have its port on the machine's other addresses.
-        bool hasOneListener = ports.Any(port => !IPAddress.Loopback.Equals(port.Listener));
-        string[] others = hasOneListener ? [.. site.Machine().Select(own => own.ToString()).Except([address])] : [];
-
-        // A private server would show its address to the network of an entry server.
-        string[]? voters = IsPrivate(fleet) ? [.. site.Members.Select(voter => voter.ToString())] : null;
-        return new SiteRoute(ports, fleet.DocumentOn(site.Node).Names, address, peer => voters?.Contains(peer) ?? !others.Contains(peer));
-    }
+            Site = new SiteNames(NamesIn(fleet), HidesSite(fleet), admin?.Provide(fleet) ?? ""),
+            Certificates = () => certificate.ProvideFiles(NamesIn(fleet)[0]),
+            RoutedNames = fleet.DocumentOn(site.Node).Names,
+            Machine = site.Machine(),
+            OnlyPeers = IsPrivate(fleet) ? site.Members : null,
+            HasSecondaryAddress = HasSecondaryAddress(fleet),
+        };
 
     /// <summary>The fleet's document with this server's values in it. The users are still missing.</summary>
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
@@ -196,37 +130,20 @@ internal sealed class VpnConfigurator(
 
     /// <summary>The same with other names than those that this server should accept now.</summary>
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
-    public JsonObject Fill(OperatorDocument document, FleetData fleet, IReadOnlyList<string> names)
-    {
-        JsonObject root = document.ToJson();
-        string address = AddressIn(fleet);
-        Placeholders.ExpandServerNames(root, names);
-        Placeholders.Fill(root, name => name switch
-        {
-            "address" => address,
-            Placeholders.Domain => names[0],
-            _ => Value(name),
-        });
-        return root;
-    }
+    public JsonObject Fill(OperatorDocument document, FleetData fleet, IReadOnlyList<string> names) =>
+        document.Fill(names, name => name == "address" ? AddressIn(fleet) : Value(name));
 
     /// <summary>The same for another server, as far as it is known here: whatever lies in files is taken to be alike.</summary>
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
-    public JsonObject Fill(OperatorDocument document, FleetNode server, IReadOnlyList<string> names)
-    {
-        JsonObject root = document.ToJson();
-        Placeholders.ExpandServerNames(root, names);
-        Placeholders.Fill(root, name => name switch
+    public JsonObject Fill(OperatorDocument document, FleetNode server, IReadOnlyList<string> names) =>
+        document.Fill(names, name => name switch
         {
             "address" => server.Address,
             "node" => server.Name,
-            Placeholders.Domain => names[0],
             Placeholders.Reality => RealityKeyOn(server.Name),
             "port" => server.ServicePort.ToString(CultureInfo.InvariantCulture),
             _ => Value(name),
         });
-        return root;
-    }
 
     /// <summary>Limits what a new config includes, because it is copied for each server of a subscription.</summary>
     /// <exception cref="OperatorException">Its files are too large together, or one can't be read.</exception>
@@ -255,7 +172,7 @@ internal sealed class VpnConfigurator(
         EngineConfiguration configuration, CancellationToken cancellationToken)
     {
         Engine engine = await engines.ChooseAsync(settings.EngineOf(configuration.WithoutUsers), cancellationToken);
-        EngineKinds.RequireFeatures(engine, configuration.WithoutUsers);
+        EngineKinds.RequireFeatures(engine.Name, configuration.WithoutUsers);
         engine = new GeoFolder(site).Attach(engine, configuration.WithoutUsers);
         string file = Path.Combine(site.DataDirectory, $"vpn-test-{Guid.NewGuid():N}.json");
         try
@@ -268,7 +185,7 @@ internal sealed class VpnConfigurator(
             long begun = time.GetTimestamp();
             ProgramOutcome outcome = await launcher.RunAsync(engine.Test(file), cancellationToken);
             StartupTime = TimeSpan.FromTicks(Math.Min(2 * time.GetElapsedTime(begun).Ticks, MaxStartupTime.Ticks));
-            string[] warnings = [.. EngineWarnings.In(outcome.Lines).Select(warning => UserLists.HideSecrets(warning, file))];
+            string[] warnings = [.. EngineWarnings.In(outcome.Lines).Select(warning => ConfigFile.HideSecrets(warning, file))];
             return outcome.IsSuccess
                 ? (engine.Name, warnings)
                 : throw OperatorException.Invalid(EngineRejection.Describe(engine, outcome, file));

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 
@@ -27,6 +28,12 @@ internal sealed record VpnSettings(int Port)
 
     /// <summary>Whether the node opens the ports of the VPN config in this server's firewall.</summary>
     public bool Firewall { get; init; } = true;
+
+    /// <summary>The kind that a config is for.</summary>
+    public EngineKind EngineOf(JsonObject root) => EngineKinds.MarkedIn(root) ?? Engine;
+
+    /// <summary>The same for the text of a config.</summary>
+    public EngineKind EngineOf(string configuration) => EngineKinds.MarkedIn(configuration) ?? Engine;
 
     /// <summary>Reads the section.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>

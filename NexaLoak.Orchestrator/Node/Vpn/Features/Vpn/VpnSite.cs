@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.NetworkInformation;
 using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -13,6 +14,9 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 /// <param name="Members">Where the voters are.</param>
 internal sealed record VpnSite(string Node, IPAddress Address, string Folder, string DataDirectory, IReadOnlyList<IPAddress> Members)
 {
+    // Reserved for documentation, so only the default route leads there.
+    private static readonly IPAddress Internet = IPAddress.Parse("192.0.2.1");
+
     /// <summary>Folder in the machine's memory, for what must not outlive it.</summary>
     public string RuntimeDirectory { get; init; } = DataDirectory;
 
@@ -56,9 +60,34 @@ internal sealed record VpnSite(string Node, IPAddress Address, string Folder, st
     public Func<string> CheckUser { get; init; } = () => "";
 
     /// <summary>Reads the addresses of the machine itself: it may get more at any time.</summary>
-    public Func<IReadOnlyList<IPAddress>> Machine { get; init; } = InsideAddresses.OfThisMachine;
+    public Func<IReadOnlyList<IPAddress>> Machine { get; init; } = InterfaceAddresses;
+
+    /// <summary>Its sockets, for the engine's config.</summary>
+    public ServerSockets Sockets => new(LocalId, Page, UsersSocket, GateSocket, SiteSocket, SiteHttpSocket, RuntimeDirectory);
+
+    /// <summary>Derives the check user's UUID from the node's private key on first use, so it is stable, and unknown to others.</summary>
+    public static Func<string> CheckUserFrom(string keyFile)
+    {
+        string? user = null;
+        return () =>
+            user ??= new Guid(HMACSHA256.HashData(File.ReadAllBytes(keyFile), "nexaloak check user"u8).AsSpan(0, 16)).ToString();
+    }
+
+    /// <summary>Whether an address is on one of the server's interfaces, but is not the source of its default route.</summary>
+    public bool IsSecondary(string address) =>
+        IPAddress.Parse(address) is var parsed
+        && !IPAddress.IsLoopback(parsed)
+        && Machine().Contains(parsed)
+        && LocalAddresses.SourceFor(Internet)?.Equals(parsed) is false;
 
     /// <summary>Where this server reaches its own ports. Behind a cloud's NAT, that is not its public address.</summary>
     public IPAddress ReachableAs(string address) =>
         IPAddress.Parse(address) is var own && (IPAddress.IsLoopback(own) || Machine().Contains(own)) ? own : IPAddress.Loopback;
+
+    private static IReadOnlyList<IPAddress> InterfaceAddresses() =>
+    [
+        .. NetworkInterface.GetAllNetworkInterfaces()
+            .SelectMany(one => one.GetIPProperties().UnicastAddresses)
+            .Select(one => new IPAddress(one.Address.GetAddressBytes())),
+    ];
 }

@@ -98,7 +98,8 @@ internal sealed class VpnTemplateService(
         document = usesFleetKey ? document.With([new(Placeholders.Reality, RealityKey.Generate().PrivateKey)]) : document;
         VpnTemplateUpdateResponse result =
             settings.Run is VpnRun.Elsewhere ? DescribeUntested(document) : await TestAsync(document, cancellationToken);
-        IEnumerable<string> logs = site.StateDirectory == PackageLayout.DataDirectory ? AccessLog.WarnOfSandbox(document.ToJson()) : [];
+        IEnumerable<string> logs =
+            site.StateDirectory == PackageLayout.DataDirectory ? AccessLog.WarnOfSandbox(document.ToJson(), site.StateDirectory) : [];
         result = result with { Warning = JoinWarnings([result.Warning, .. draft.Warnings, .. logs]), Notes = [.. draft.Notes] };
 
         // A voter that lags may not know the users yet.
@@ -235,7 +236,8 @@ internal sealed class VpnTemplateService(
             configurator.AddressIn(requests.Fleet),
             requests.Fleet.MainName(self.Domain),
             configurator.EngineNamed(requests.Fleet.Engine.Latest),
-            settings
+            settings.Run,
+            settings.Port
         );
 
     // An engine learns the probe page's path only when it starts, so the path must precede the first config in the log.

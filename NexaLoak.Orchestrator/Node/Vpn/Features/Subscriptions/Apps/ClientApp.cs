@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 
@@ -30,7 +29,7 @@ internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm
     public Func<string, string, string>? Import { get; init; }
 
     /// <summary>How to switch on automatic updates; <c>null</c> if they are on by default.</summary>
-    public Func<PageText, string>? UpdateAdvice { get; init; }
+    public UpdateAdvice? UpdateAdvice { get; init; }
 
     /// <summary>The format for a version of the app.</summary>
     public SubscriptionForm FormFor(Version? version) => FormSince is null || version >= FormSince ? Form : SubscriptionForm.Links;

@@ -44,7 +44,7 @@ internal static class ClientApps
             ],
             Downloads = GitHub("2dust/v2rayNG", Android),
             Import = (url, title) => $"v2rayng://install-config?url={EscapeDataString(url)}#{title}",
-            UpdateAdvice = text => text.UpdateBySwitch,
+            UpdateAdvice = UpdateAdvice.BySwitch,
         },
         new("v2rayN", ClientCore.Xray, SubscriptionForm.Xray, "v2rayN")
         {
@@ -57,13 +57,13 @@ internal static class ClientApps
                 (new(7, 1), XrayVersions.Xhttp),
             ],
             Downloads = GitHub("2dust/v2rayN", WindowsPC, MacOS, Linux),
-            UpdateAdvice = text => text.UpdateByInterval,
+            UpdateAdvice = UpdateAdvice.ByInterval,
         },
         new("Streisand", ClientCore.Xray, SubscriptionForm.Xray, "Streisand")
         {
             Downloads = AppStore(6450534064, Ios, MacOS),
             Import = (url, _) => $"streisand://import/{url}",
-            UpdateAdvice = text => text.UpdateInSettings,
+            UpdateAdvice = UpdateAdvice.InSettings,
         },
         new("INCY", ClientCore.Xray, SubscriptionForm.Xray, "INCY/")
         {
@@ -74,13 +74,13 @@ internal static class ClientApps
                 .. GitHub("INCY-DEV/incy-platforms", WindowsPC, Linux),
             ],
             Import = (url, _) => $"incy://add/{url}",
-            UpdateAdvice = text => text.UpdateInSettings,
+            UpdateAdvice = UpdateAdvice.InSettings,
         },
         new("V2Box", ClientCore.Xray, SubscriptionForm.Xray, "V2Box")
         {
             Downloads = [Play("dev.hexasoftware.v2box"), .. AppStore(6446814690, Ios, MacOS)],
             Import = (url, title) => $"v2box://install-sub?url={EscapeDataString(url)}&name={title}",
-            UpdateAdvice = text => text.UpdateInSettings,
+            UpdateAdvice = UpdateAdvice.InSettings,
         },
         new("Hiddify", ClientCore.SingBox, SubscriptionForm.Links, "HiddifyNext")
         {
@@ -91,7 +91,7 @@ internal static class ClientApps
         {
             Downloads = AppStore(932747118, Ios, MacOS),
             Import = (url, title) => $"shadowrocket://add/{url}#{title}",
-            UpdateAdvice = text => text.UpdateInSettings,
+            UpdateAdvice = UpdateAdvice.InSettings,
         },
         new("sing-box", ClientCore.SingBox, SubscriptionForm.SingBox, "SFA", "SFI", "SFL", "SFM", "SFT", "SFW")
         {
@@ -105,7 +105,7 @@ internal static class ClientApps
             OldMihomoBefore = new Version(2, 11, 16),
             Downloads = GitHub("MetaCubeX/ClashMetaForAndroid", Android),
             Import = ClashImport("clash"),
-            UpdateAdvice = text => text.UpdateInSettings,
+            UpdateAdvice = UpdateAdvice.InSettings,
         },
         new("Clash Verge", ClientCore.Clash, SubscriptionForm.Clash, "clash-verge")
         {
@@ -122,7 +122,7 @@ internal static class ClientApps
         {
             Downloads = AppStore(1596063349, Ios),
             Import = ClashImport("stash"),
-            UpdateAdvice = text => text.UpdateInSettings,
+            UpdateAdvice = UpdateAdvice.InSettings,
         },
         new("sing-box without an app", ClientCore.SingBox, SubscriptionForm.SingBox, "sing-box", "singbox"),
         new("Karing", ClientCore.SingBox, SubscriptionForm.SingBox, "Karing"),

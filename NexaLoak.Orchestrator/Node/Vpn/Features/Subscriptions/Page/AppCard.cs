@@ -26,14 +26,14 @@ internal static class AppCard
             <ol class="steps"><li><h3>{text.Install}: <bdi>{name}</bdi></h3><span>{Downloads(app, page.System, text)}</span></li>
             <li><h3>{text.AddSubscription}</h3>{PasteAdvice(app, text)}
             {Button(app, page, app.Import is null ? text.Subscription : $"{text.AddTo} <bdi>{app.Name}</bdi>")}</li>
-            <li><h3>{text.Connect}</h3><p>{text.ConnectAdvice}</p>{Paragraph(app.UpdateAdvice?.Invoke(text))}</li></ol>
+            <li><h3>{text.Connect}</h3><p>{text.ConnectAdvice}</p>{Updates(app, text)}</li></ol>
             """;
     }
 
     private static string Alternative(ClientApp app, PageContent page, PageText text) =>
         $"""
             <div class="app">{Button(app, page, app.Name)}
-            <span>{Downloads(app, page.System, text)}</span>{PasteAdvice(app, text)}{Paragraph(app.UpdateAdvice?.Invoke(text))}</div>
+            <span>{Downloads(app, page.System, text)}</span>{PasteAdvice(app, text)}{Updates(app, text)}</div>
             """;
 
     private static string Button(ClientApp app, PageContent page, string label)
@@ -44,6 +44,17 @@ internal static class AppCard
     }
 
     private static string PasteAdvice(ClientApp app, PageText text) => Paragraph(app.Import is null ? text.PasteAdvice : null);
+
+    private static string Updates(ClientApp app, PageText text) =>
+        Paragraph(
+            app.UpdateAdvice switch
+            {
+                UpdateAdvice.InSettings => text.UpdateInSettings,
+                UpdateAdvice.BySwitch => text.UpdateBySwitch,
+                UpdateAdvice.ByInterval => text.UpdateByInterval,
+                _ => null,
+            }
+        );
 
     private static string Paragraph(string? html) => html is null ? "" : $"<p>{html}</p>";
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -12,18 +11,18 @@ internal static class SiteMerger
 
     /// <summary>Changes a config in place; one that does not use the site stays as it is.</summary>
     /// <param name="root">The config, with all other placeholders filled in.</param>
-    /// <param name="server">This server.</param>
+    /// <param name="sockets">This server's sockets.</param>
     /// <param name="page">The probe page's path.</param>
-    /// <param name="certificate">Provides the domain's certificate.</param>
+    /// <param name="certificates">Provides the files of the fleet's certificates, that of the main name first.</param>
     /// <param name="names">What the site answers for.</param>
     /// <exception cref="OperatorException">The site is set up wrongly, or cannot run on this server.</exception>
-    public static void Add(JsonObject root, VpnSite server, string page, CertificateFile certificate, SiteNames names)
+    public static void Add(JsonObject root, ServerSockets sockets, string page, Func<string[]> certificates, SiteNames names)
     {
-        var options = SiteOptions.Read(root, server.Domain);
+        var options = SiteOptions.Read(root, names.Served[0]);
         Inbound[] inbounds = [.. root.Inbounds];
         Inbound[] targets = [.. inbounds.Where(SiteInbounds.ForwardsTls)];
         SharedPort? shared = Share([.. inbounds.Where(SiteInbounds.SharesPort)], names);
-        Inbound[] fronts = server.SiteSocket.Length > 0 ? [.. inbounds.Where(SiteInbounds.FallsBack)] : [];
+        Inbound[] fronts = sockets.Site.Length > 0 ? [.. inbounds.Where(SiteInbounds.FallsBack)] : [];
         Array.ForEach(fronts, inbound => PrepareFront(inbound, names.AdminCertificate));
         JsonObject[] fallbacks = [.. inbounds.SelectMany(FallbacksToSite)];
         foreach (Inbound inbound in inbounds.Where(inbound => inbound.IsTls && FallbacksToSite(inbound).Any()))
@@ -32,8 +31,8 @@ internal static class SiteMerger
             inbound.EditStream("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
         }
 
-        Array.ForEach(targets, inbound => Connect(inbound.SecuritySettings, inbound.TargetKey, server.SiteSocket));
-        Array.ForEach(fallbacks, fallback => Connect(fallback, "dest", server.SiteHttpSocket));
+        Array.ForEach(targets, inbound => Connect(inbound.SecuritySettings, inbound.TargetKey, sockets.Site));
+        Array.ForEach(fallbacks, fallback => Connect(fallback, "dest", sockets.SiteHttp));
         RefuseOtherUses(root);
         bool servesTls = targets.Length > 0 || options.Port > 0;
         if (!servesTls && fallbacks.Length == 0)
@@ -41,13 +40,13 @@ internal static class SiteMerger
             return;
         }
 
-        Check(root, server, options, lacksCertificate: servesTls && certificate.Content.Length == 0);
-        string[] files = servesTls ? [.. certificate.ProvideAll(server.Domain).Select(one => one.File)] : [""];
-        new SiteSettings(options, server.Domain, files[0], server.SiteSocket, server.SiteHttpSocket, server.GateSocket, server.Page, page)
+        string[] files = servesTls ? certificates() : [""];
+        Check(root, sockets, options, lacksCertificate: files.Length == 0);
+        new SiteSettings(options, names.Served[0], files[0], sockets.Site, sockets.SiteHttp, sockets.Gate, sockets.Page, page)
         {
             OtherCertificates = files.Length > 1 ? files[1..] : null,
             Shared = shared,
-            RuntimeDirectory = fronts.Length > 0 && names.AdminCertificate.Length > 0 ? server.RuntimeDirectory : null,
+            RuntimeDirectory = fronts.Length > 0 && names.AdminCertificate.Length > 0 ? sockets.Directory : null,
         }.AddTo(root);
     }
 
@@ -77,7 +76,7 @@ internal static class SiteMerger
         if (
             !Uri.TryCreate($"tcp://{target}", UriKind.Absolute, out Uri? url)
             || url is not { Port: > 0, PathAndQuery: "/", UserInfo: "" }
-            || inbounds.Any(one => one.Target != target || new Front(one, one.SecuritySettings).SendsProxyProtocol)
+            || inbounds.Any(one => one.Target != target || new Front(one, one.SecuritySettings).ProxyVersion > 0)
         )
         {
             throw new OperatorException(
@@ -110,9 +109,9 @@ internal static class SiteMerger
                 )
         );
 
-    private static void Check(JsonObject root, VpnSite server, SiteOptions options, bool lacksCertificate)
+    private static void Check(JsonObject root, ServerSockets sockets, SiteOptions options, bool lacksCertificate)
     {
-        if (server.SiteSocket.Length == 0)
+        if (sockets.Site.Length == 0)
         {
             throw new OperatorException($"The config uses the node's site, which needs {SubscriptionPort.ChildRequirement}");
         }

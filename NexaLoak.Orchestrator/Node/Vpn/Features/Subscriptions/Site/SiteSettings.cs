@@ -38,7 +38,7 @@ internal sealed partial record SiteSettings(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SharedPort? Shared { get; init; }
 
-    /// <summary>The directory of the <see cref="AdminSiteSettings"/>; <c>null</c> for that of the certificate.</summary>
+    /// <summary>The directory of the admin site's settings; <c>null</c> for that of the certificate.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? RuntimeDirectory { get; init; }
 

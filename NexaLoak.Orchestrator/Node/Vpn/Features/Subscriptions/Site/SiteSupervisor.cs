@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
@@ -76,7 +75,7 @@ internal sealed partial class SiteSupervisor(
 
     async Task<ProgramState> ISupervisedProgram.InspectAsync(CancellationToken cancellationToken)
     {
-        _wanted = File.Exists(host.File) ? SiteSettings.In(UserLists.ReadFile(host.File)) : null;
+        _wanted = File.Exists(host.File) ? SiteSettings.In(ConfigFile.Read(host.File)) : null;
         return _wanted is null ? ProgramState.Unwanted
             : await Slot.RunsWithAsync(Identify(_wanted)) ? ProgramState.Current
             : ProgramState.NeedsStart;

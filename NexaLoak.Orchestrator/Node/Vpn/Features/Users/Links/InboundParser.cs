@@ -74,7 +74,7 @@ internal sealed class InboundParser(string address, string domain, ServerEngine 
             AlterId = client["alterId"] is JsonValue value && value.TryGetValue(out uint number) ? number : 0,
             Flow = client.Text("flow") ?? "",
             AllowsVision = engine.IsXray && inbound.AllowsVision,
-            Cipher = ShadowsocksCiphers.Find(method)?.Name ?? method,
+            Cipher = ShadowsocksCiphers.NameOf(method) ?? method,
             ServerKey = hasServerKey ? Shadowsocks2022.ServerKeyOf(inbound) ?? "" : "",
             Encryption = protocol == "vless" ? VlessEncryption.For(inbound.Settings.Text("decryption")) : "none",
         };
@@ -83,7 +83,7 @@ internal sealed class InboundParser(string address, string domain, ServerEngine 
     private ClientServer Through(Front front, Inbound inner, ClientServer plain, ClientServer own)
     {
         Inbound outer = front.Outer;
-        if (front.SendsProxyProtocol != (inner.AcceptsProxyProtocol == true))
+        if ((front.ProxyVersion > 0) != (inner.AcceptsProxyProtocol == true))
         {
             throw new NotSupportedException("set both xver where it is forwarded to and its acceptProxyProtocol, or neither");
         }

@@ -50,7 +50,7 @@ internal static class LinkRules
                 $"Salamander needs a password of at least {MinSalamanderLength} characters",
             "shadowsocks" when !engine.IsXray => "V2Ray serves only one Shadowsocks user per port. Use Xray, or another protocol",
             "shadowsocks" when Shadowsocks2022.CipherOf(inbound) is [_, ..] cipher => WhyNo2022Account(inbound, client, cipher),
-            "shadowsocks" when ShadowsocksCiphers.Find(client.Text("method")) is null =>
+            "shadowsocks" when ShadowsocksCiphers.NameOf(client.Text("method")) is null =>
                 "${user} needs the method aes-128-gcm, aes-256-gcm, chacha20-ietf-poly1305 or xchacha20-ietf-poly1305. "
                     + "For Shadowsocks 2022, set the method in the inbound's settings instead",
             _ => null,

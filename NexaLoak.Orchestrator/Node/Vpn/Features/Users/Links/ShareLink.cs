@@ -53,7 +53,7 @@ internal static class ShareLink
             Port = url.Port,
             Id = keys[^1],
             ServerKey = keys is [var shared, _] ? Shadowsocks2022.Normalize(shared, account[0]) ?? shared : "",
-            Cipher = Shadowsocks2022.IsCipher(account[0]) ? account[0] : ShadowsocksCiphers.Find(account[0])?.Name ?? "",
+            Cipher = Shadowsocks2022.IsCipher(account[0]) ? account[0] : ShadowsocksCiphers.NameOf(account[0]) ?? "",
             Flow = Get("flow"),
             Encryption = Get("encryption", "none"),
             Network = Transport.Named(Get("type")).Name,

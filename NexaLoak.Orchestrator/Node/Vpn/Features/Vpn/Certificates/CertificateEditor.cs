@@ -43,7 +43,7 @@ internal static class CertificateEditor
                 ReadOnlySpan<byte> raw = JsonMarshal.GetRawUtf8Value(element);
                 json.AsSpan().Overlaps(raw, out int offset);
                 int start = Encoding.UTF8.GetCharCount(json, 0, offset);
-                string written = CertificateItems.Write(item, chain, key, source).ToJsonString(ReadableJson.Options);
+                string written = CertificateItems.Write(item, chain.Pem, key, source).ToJsonString(ReadableJson.Options);
                 text.Remove(start, Encoding.UTF8.GetCharCount(raw))
                     .Insert(start, written.ReplaceLineEndings($"\n{IndentAt(config, start)}"));
             }

@@ -25,10 +25,10 @@ internal static class CertificateItems
     public static string SourceOf(JsonObject item) => (item[FleetOptions.Key] as JsonObject)?.Text(SourceKey) ?? "";
 
     /// <summary>Writes a chain and its key into an item. An empty source leaves the item's own.</summary>
-    public static JsonObject Write(JsonObject item, CertificateChain chain, string key, string source)
+    public static JsonObject Write(JsonObject item, string chain, string key, string source)
     {
         item.Remove("keyFile");
-        (item["certificate"], item["key"]) = (new JsonArray(chain.Pem), new JsonArray(key));
+        (item["certificate"], item["key"]) = (new JsonArray(chain), new JsonArray(key));
         if (source.Length > 0)
         {
             item[FleetOptions.Key] = new JsonObject { [SourceKey] = source };

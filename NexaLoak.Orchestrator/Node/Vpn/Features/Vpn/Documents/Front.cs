@@ -12,7 +12,9 @@ internal sealed record Front(Inbound Outer, JsonObject Settings)
 
     public Destination Destination => new(IsReality ? Outer.Target ?? "" : $"{Settings[PassesNode ? GateFallback.Otherwise : "dest"]}");
 
-    public bool SendsProxyProtocol => $"{Settings[PassesNode ? GateFallback.OtherwiseVersion : "xver"]}" is not ("" or "0");
+    /// <summary>The version of the PROXY protocol that it sends; 0 for none.</summary>
+    public int ProxyVersion =>
+        int.TryParse($"{Settings[PassesNode ? GateFallback.OtherwiseVersion : "xver"]}", out int version) ? version : 0;
 
     // In an engine's config the default fallback may lead through the node, which passes connections on to the operator's destination.
     private bool PassesNode => Settings.ContainsKey(GateFallback.Otherwise);

@@ -74,6 +74,17 @@ internal sealed record OperatorDocument
         return root;
     }
 
+    /// <summary>The same with values in place of its placeholders.</summary>
+    /// <param name="names">The fleet's names, the main one first.</param>
+    /// <param name="value">Gives the value of each other placeholder.</param>
+    public JsonObject Fill(IReadOnlyList<string> names, Func<string, string> value)
+    {
+        JsonObject root = ToJson();
+        Placeholders.ExpandServerNames(root, names);
+        Placeholders.Fill(root, name => name == Placeholders.Domain ? names[0] : value(name));
+        return root;
+    }
+
     /// <summary>Whether a value has the placeholder. Comments do not count.</summary>
     public bool Uses(string placeholder) => PlaceholderNames.Contains(placeholder);
 

@@ -8,13 +8,15 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 /// <summary>Has an engine open a socket at which its users can be changed while it runs, and which tells what they send and receive.</summary>
 internal static class EngineApi
 {
+    /// <summary>The service that switches balancers.</summary>
+    public const string RoutingService = "RoutingService";
+
     private const string Inbound = "nexaloak-users-api";
     private const string UsualTag = "nexaloak-api";
     private static readonly string[] Services = ["HandlerService", "StatsService"];
 
-    /// <summary>Whether the configuration in a file has that socket.</summary>
-    public static bool IsOpenIn(string file) =>
-        File.Exists(file) && File.ReadLines(file).Any(line => line.Contains($"\"{Inbound}\"", StringComparison.Ordinal));
+    /// <summary>Whether the lines of a configuration have that socket.</summary>
+    public static bool IsOpenIn(IEnumerable<string> lines) => lines.Any(line => line.Contains($"\"{Inbound}\"", StringComparison.Ordinal));
 
     /// <summary>Whether the engine of a configuration lists who has open requests. With Hysteria2, no socket shows that.</summary>
     public static bool ListsOnlineUsers(JsonObject root) => root.Inbounds.Any(inbound => HysteriaInbounds.IsForUsers(inbound.Json));

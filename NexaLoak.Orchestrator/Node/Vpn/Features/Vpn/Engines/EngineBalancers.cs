@@ -8,14 +8,11 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 /// <summary>Switches a route of a running Xray.</summary>
 internal static class EngineBalancers
 {
-    /// <summary>The service that the engine's API needs for it.</summary>
-    public const string Service = "RoutingService";
-
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(2);
 
     private static readonly Method<OverrideBalancerRequest, byte[]> Override = new(
         MethodType.Unary,
-        $"xray.app.router.command.{Service}",
+        $"xray.app.router.command.{EngineApi.RoutingService}",
         "OverrideBalancerTarget",
         Marshallers.Create(request => request.ToByteArray(), OverrideBalancerRequest.Parser.ParseFrom),
         Marshallers.Create<byte[]>(bytes => bytes, bytes => bytes)

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
@@ -77,7 +76,7 @@ internal sealed partial class EngineDownloader(
     {
         if (host is not null && File.Exists(host.File) && File.GetLastWriteTimeUtc(host.File) is var written && written != _inUse.Written)
         {
-            _inUse = (written, [.. GeoFolder.MarkedIn(UserLists.ReadFile(host.File)).Values]);
+            _inUse = (written, [.. GeoNames.MarkedIn(ConfigFile.Read(host.File)).Values]);
         }
 
         return _inUse.Hashes;

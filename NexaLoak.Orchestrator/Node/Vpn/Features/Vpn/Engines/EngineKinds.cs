@@ -23,36 +23,36 @@ internal static class EngineKinds
 
     /// <summary>Refuses REALITY for V2Ray, which ignores a security that it does not know, and would serve without encryption.</summary>
     /// <exception cref="OperatorException">The config needs Xray.</exception>
-    public static void RequireFeatures(Engine engine, string configuration)
+    public static void RequireFeatures(string engine, string configuration)
     {
-        if (engine.Kind is EngineKind.V2Ray && configuration.Contains("\"security\": \"reality\"", StringComparison.OrdinalIgnoreCase))
+        if (In(engine) is EngineKind.V2Ray && configuration.Contains("\"security\": \"reality\"", StringComparison.OrdinalIgnoreCase))
         {
-            throw OperatorException.Invalid($"{engine.Name} has no REALITY. Install Xray with 'nexaloak vpn engine install'.");
+            throw OperatorException.Invalid($"{engine} has no REALITY. Install Xray with 'nexaloak vpn engine install'.");
         }
 
         // V2Ray refuses it too, as an "unknown config id".
-        if (engine.Kind is EngineKind.V2Ray && configuration.Contains("\"protocol\": \"hysteria\"", StringComparison.OrdinalIgnoreCase))
+        if (In(engine) is EngineKind.V2Ray && configuration.Contains("\"protocol\": \"hysteria\"", StringComparison.OrdinalIgnoreCase))
         {
-            throw OperatorException.Invalid($"{engine.Name} has no Hysteria2. Install Xray with 'nexaloak vpn engine install'.");
+            throw OperatorException.Invalid($"{engine} has no Hysteria2. Install Xray with 'nexaloak vpn engine install'.");
         }
     }
 
     /// <summary>Records in a config which kind it is for.</summary>
-    public static void MarkEngine(this VpnSettings settings, JsonObject root, EngineKind kind)
+    public static void Mark(JsonObject root, EngineKind kind, EngineKind installed)
     {
         root.Remove(Marker);
-        if (kind != settings.Engine)
+        if (kind != installed)
         {
             root[Marker] = kind.ToString();
         }
     }
 
-    /// <summary>The kind that a config is for.</summary>
-    public static EngineKind EngineOf(this VpnSettings settings, JsonObject root) => In(root.Text(Marker) ?? "") ?? settings.Engine;
+    /// <summary>The kind that a config is marked for; <c>null</c> if it is for the installed one.</summary>
+    public static EngineKind? MarkedIn(JsonObject root) => In(root.Text(Marker) ?? "");
 
     /// <summary>The same for the text of a config, which need not be valid.</summary>
-    public static EngineKind EngineOf(this VpnSettings settings, string configuration) =>
+    public static EngineKind? MarkedIn(string configuration) =>
         configuration.Contains($"\"{Marker}\": \"{EngineKind.Xray}\"", StringComparison.Ordinal) ? EngineKind.Xray
         : configuration.Contains($"\"{Marker}\": \"{EngineKind.V2Ray}\"", StringComparison.Ordinal) ? EngineKind.V2Ray
-        : settings.Engine;
+        : null;
 }

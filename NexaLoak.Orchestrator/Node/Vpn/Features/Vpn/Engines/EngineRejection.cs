@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -10,7 +9,7 @@ internal static class EngineRejection
     public static string Describe(Engine engine, ProgramOutcome test, string file)
     {
         // The engines name each function that an error has passed, outermost first.
-        string[] parts = UserLists
+        string[] parts = ConfigFile
             .HideSecrets(test.LastLine, file)
             .Replace(file, "the configuration", StringComparison.Ordinal)
             .Split(" > ");

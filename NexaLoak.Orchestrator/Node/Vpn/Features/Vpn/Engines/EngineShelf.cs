@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -111,7 +110,7 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, IProgramRu
     /// <exception cref="OperatorException">There is none, or it can't be used.</exception>
     public async Task<Engine> TakeAsync(string file, CancellationToken cancellationToken)
     {
-        string configuration = File.Exists(file) ? UserLists.ReadFile(file) : "";
+        string configuration = File.Exists(file) ? ConfigFile.Read(file) : "";
         Engine engine = await ChooseAsync(settings.EngineOf(configuration), cancellationToken);
         if (KeepsCopies)
         {
@@ -126,7 +125,7 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, IProgramRu
     /// <exception cref="OperatorException">There is none, or it can't be used.</exception>
     public async Task<Engine> PeekAsync(string file, CancellationToken cancellationToken)
     {
-        string configuration = UserLists.ReadFile(file);
+        string configuration = ConfigFile.Read(file);
         Engine engine = WithoutTrial(await ChooseAsync(settings.EngineOf(configuration), cancellationToken));
         return new GeoFolder(site).Attach(engine, configuration);
     }

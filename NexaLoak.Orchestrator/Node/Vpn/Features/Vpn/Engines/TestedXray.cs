@@ -1,4 +1,5 @@
 using System.Text;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -19,8 +20,10 @@ internal static class TestedXray
 
     /// <summary>The warning for an engine such as "Xray 26.9.8"; <c>null</c> unless it is a newer release of Xray.</summary>
     public static string? WarningFor(string name) =>
-        Engine.Named(EngineBuild.ReleaseOf(name), "") is { Kind: EngineKind.Xray } engine && engine.Version > Version
-            ? $"Warning: {engine.Name} is newer than the tested {Version}, and may refuse some apps: since 26.9.8, REALITY refuses "
+        EngineBuild.ReleaseOf(name) is var release
+        && EngineKinds.In(release) is EngineKind.Xray
+        && ServerEngine.Of(EngineKind.Xray, release).Version > Version
+            ? $"Warning: {release} is newer than the tested {Version}, and may refuse some apps: since 26.9.8, REALITY refuses "
                 + $"sing-box and Clash. To go back, run 'nexaloak vpn engine install {Version}'."
             : null;
 }

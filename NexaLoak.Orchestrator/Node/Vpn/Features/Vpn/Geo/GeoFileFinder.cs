@@ -40,7 +40,7 @@ internal sealed class GeoFileFinder(VpnSettings settings, VpnSite site, EngineFi
         foreach (string name in names)
         {
             string? hash = uploaded.FirstOrDefault(file => file.Name == name)?.Sha256
-                ?? await CopyAsync(GeoFolder.ConfiguredIn(root), name, cancellationToken)
+                ?? await CopyAsync(GeoNames.ConfiguredIn(root), name, cancellationToken)
                 ?? carried.FirstOrDefault(file => file.Name == name && files.Has(file.Hash))?.Hash
                 ?? await CopyAsync([site.Folder], name, cancellationToken);
             if (hash is null && ComesWithEngine(name, engine, fleet))

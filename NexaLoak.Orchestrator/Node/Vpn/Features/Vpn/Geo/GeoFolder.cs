@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -17,35 +16,10 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Geo;
 /// </summary>
 internal sealed class GeoFolder(VpnSite site)
 {
-    // The engines ignore unknown keys.
-    private const string Marker = "nexaloakFiles";
-
-    private static readonly string[] Variables = ["XRAY_LOCATION_ASSET", "xray.location.asset"];
     private static readonly Lock Gate = new();
 
     private readonly EngineFiles _files = new(site.StateDirectory);
     private readonly string _root = Path.Combine(site.StateDirectory, "geo");
-
-    /// <summary>The directories that a config itself sets for its geo files.</summary>
-    public static IEnumerable<string> ConfiguredIn(JsonObject root) =>
-        root["env"] is JsonObject environment ? Variables.Select(environment.Text).OfType<string>() : [];
-
-    /// <summary>Records the files in an engine's config, in place of a directory that only some servers have.</summary>
-    public static void Mark(JsonObject root, IReadOnlyCollection<GeoFile> files)
-    {
-        root.Remove(Marker);
-        if (files.Count > 0)
-        {
-            root[Marker] = new JsonObject(files.Select(file => KeyValuePair.Create(file.Name, (JsonNode?)file.Hash)));
-            Array.ForEach(Variables, variable => (root["env"] as JsonObject)?.Remove(variable));
-        }
-    }
-
-    /// <summary>The hashes that <see cref="Mark"/> has recorded, by file name.</summary>
-    public static Dictionary<string, string> MarkedIn(string configuration) =>
-        configuration.Contains($"\"{Marker}\"", StringComparison.Ordinal)
-            ? (UserLists.Read(configuration)[Marker] as JsonObject ?? []).ToDictionary(file => file.Key, file => $"{file.Value}")
-            : [];
 
     /// <summary>Whether all files of a config have arrived.</summary>
     public bool HasFilesOf(VpnDocument document) => document.Inputs.Files.All(file => _files.Has(file.Hash));
@@ -54,7 +28,7 @@ internal sealed class GeoFolder(VpnSite site)
     /// <exception cref="OperatorException">A file has not arrived.</exception>
     public Engine Attach(Engine engine, string configuration)
     {
-        Dictionary<string, string> hashes = MarkedIn(configuration);
+        Dictionary<string, string> hashes = GeoNames.MarkedIn(configuration);
         if (hashes.Count == 0)
         {
             return engine;

@@ -97,23 +97,19 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnly
         : position == 0 ? $"in {group}"
         : group;
 
-    private static JsonObject Fill(AccessSetup setup)
-    {
-        JsonObject root = OperatorDocument.Parse(setup.Template, "the VPN config").ToJson();
-        Placeholders.ExpandServerNames(root, setup.Names);
-        Placeholders.Fill(root, name => name switch
-            {
-                "address" => setup.Address,
-                "port" => setup.Port.ToString(CultureInfo.InvariantCulture),
-                Placeholders.Domain => setup.Names[0],
-                Placeholders.Reality => setup.RealityKey,
+    private static JsonObject Fill(AccessSetup setup) =>
+        OperatorDocument
+            .Parse(setup.Template, "the VPN config")
+            .Fill(setup.Names, name => name switch
+                {
+                    "address" => setup.Address,
+                    "port" => setup.Port.ToString(CultureInfo.InvariantCulture),
+                    Placeholders.Reality => setup.RealityKey,
 
-                // No link depends on the certificate's file.
-                Placeholders.Tls => name,
-                _ => setup.Value(name),
-            });
-        return root;
-    }
+                    // No link depends on the certificate's file.
+                    Placeholders.Tls => name,
+                    _ => setup.Value(name),
+                });
 
     private static OfferedLink? Matching(OfferedLink[] inbound, FleetUser user) =>
         Array.Find(inbound, link => user.IsIn(link.Group)) is { } found

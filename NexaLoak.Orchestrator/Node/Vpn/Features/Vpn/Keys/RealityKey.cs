@@ -12,9 +12,8 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Keys;
 /// <summary>An X25519 key pair in Xray's notation.</summary>
 internal sealed partial class RealityKey
 {
-    private const int KeyBytes = 32;
-
-    private RealityKey(byte[] key)
+    /// <param name="key">The private key's 32 bytes.</param>
+    public RealityKey(byte[] key)
     {
         PrivateKey = Base64Url.EncodeToString(key);
         PublicKey = ClientServer.PublicKeyOf(PrivateKey);
@@ -33,9 +32,6 @@ internal sealed partial class RealityKey
     /// <summary>The <see cref="Fingerprint"/> of the pair with this public key.</summary>
     public static string FingerprintOf(string publicKey) =>
         Convert.ToHexStringLower(SHA256.HashData(Base64Url.DecodeFromChars(publicKey)))[..RealityKeys.FingerprintLength];
-
-    /// <summary>A new random key.</summary>
-    public static RealityKey Generate() => new(RandomNumberGenerator.GetBytes(KeyBytes));
 
     /// <summary>Reads a private key by itself, or from the output of <c>xray x25519</c>; <c>null</c> if the text is neither.</summary>
     public static RealityKey? Parse(string text) =>

@@ -46,12 +46,12 @@ internal static class AccessLog
             : default;
 
     /// <summary>A warning for each log file of a config that the Debian package's sandbox would keep empty.</summary>
-    public static IEnumerable<string> WarnOfSandbox(JsonObject root) =>
+    public static IEnumerable<string> WarnOfSandbox(JsonObject root, string dataDirectory) =>
         from key in (string[])["access", "error"]
         let file = (root["log"] as JsonObject)?.Text(key)
-        where IsFile(file) && !file.StartsWith($"{PackageLayout.DataDirectory}/", StringComparison.Ordinal)
+        where IsFile(file) && !file.StartsWith($"{dataDirectory}/", StringComparison.Ordinal)
         select $"the log {FleetRules.ToText(file)} will stay empty, because servers may not write there. "
-            + $"Name a file in {PackageLayout.DataDirectory}.";
+            + $"Name a file in {dataDirectory}.";
 
     // The node's own standard streams lead to the journal, where the addresses of users do not belong.
     private static bool IsFile([NotNullWhen(true)] string? file) =>

@@ -25,14 +25,6 @@ internal static class CheckAccess
 
     private static readonly string[] CopiedKeys = ["flow", "level", "alterId", "method"];
 
-    /// <summary>Derives the check user's UUID from the node's private key on first use, so it is stable, and unknown to others.</summary>
-    public static Func<string> UserFrom(string keyFile)
-    {
-        string? user = null;
-        return () =>
-            user ??= new Guid(HMACSHA256.HashData(File.ReadAllBytes(keyFile), "nexaloak check user"u8).AsSpan(0, UuidBytes)).ToString();
-    }
-
     /// <summary>The name of the liveness inbound's abstract Unix socket, without the leading character.</summary>
     public static string LivenessSocket(string user) =>
         $"{LivenessTag}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)))[..UuidBytes]}";

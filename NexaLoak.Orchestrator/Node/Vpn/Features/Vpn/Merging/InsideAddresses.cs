@@ -29,14 +29,6 @@ internal static class InsideAddresses
         }.Select(IPNetwork.Parse),
     ];
 
-    /// <summary>The addresses of this machine's network interfaces.</summary>
-    public static IReadOnlyList<IPAddress> OfThisMachine() =>
-    [
-        .. NetworkInterface.GetAllNetworkInterfaces()
-            .SelectMany(one => one.GetIPProperties().UnicastAddresses)
-            .Select(one => new IPAddress(one.Address.GetAddressBytes())),
-    ];
-
     /// <summary>All inside networks as <c>address/bits</c>, in a fixed order.</summary>
     /// <param name="own">Single addresses besides those that are inside for everybody.</param>
     public static IReadOnlyList<string> With(IEnumerable<IPAddress> own)

@@ -24,7 +24,7 @@ internal static class ProbeRoute
     public static IPEndPoint Relay => new(IPAddress.Loopback, 7482);
 
     /// <summary>The abstract socket at which the engine takes them back, so that they leave like other traffic.</summary>
-    public static string SocketName(VpnSite site) => $"{Tag}-{site.LocalId}";
+    public static string SocketName(string localId) => $"{Tag}-{localId}";
 
     /// <summary>
     /// Makes the engine close the probes' connections. Xray apps leave each one open for minutes, so an unused phone would hold about
@@ -46,7 +46,7 @@ internal static class ProbeRoute
     }
 
     /// <summary>Lets the node divert the probes that come over TCP. The config must have its guards and its API by now.</summary>
-    public static void AddRelay(JsonObject root, IEnumerable<string> userInbounds, VpnSite site)
+    public static void AddRelay(JsonObject root, IEnumerable<string> userInbounds, string localId)
     {
         JsonArray rules = root.Part("routing").Items("rules");
         string[] inbounds =
@@ -67,9 +67,9 @@ internal static class ProbeRoute
         rules.Insert(0, GuardedConfiguration.Rule([RelayTag], Tag));
         root.Part("routing").Items("balancers").Add((JsonNode)new JsonObject { ["tag"] = Tag, ["selector"] = new JsonArray(Tag) });
         root.Items("outbounds").Add((JsonNode)ToRelay());
-        root.AddInbound(FromRelay(site));
+        root.AddInbound(FromRelay(localId));
         JsonObject api = root.Part("api");
-        api["services"] = api.List("services")!.Union([EngineBalancers.Service], StringComparer.OrdinalIgnoreCase).ToJson();
+        api["services"] = api.List("services")!.Union([EngineApi.RoutingService], StringComparer.OrdinalIgnoreCase).ToJson();
     }
 
     private static JsonObject Rule(string targetKey) =>
@@ -99,11 +99,11 @@ internal static class ProbeRoute
         return outbound;
     }
 
-    private static JsonObject FromRelay(VpnSite site) =>
+    private static JsonObject FromRelay(string localId) =>
         new()
         {
             ["tag"] = RelayTag,
-            ["listen"] = $"@{SocketName(site)}",
+            ["listen"] = $"@{SocketName(localId)}",
             ["protocol"] = "dokodemo-door",
             ["settings"] = new JsonObject
             {

@@ -15,16 +15,6 @@ internal static partial class SecondaryAddress
     // It tells the node's binding from one that the operator wrote. The engine ignores unknown keys.
     private const string Mark = "nexaloakBound";
 
-    // Reserved for documentation, so only the default route leads there.
-    private static readonly IPAddress Internet = IPAddress.Parse("192.0.2.1");
-
-    /// <summary>Whether an address is on one of the server's interfaces, but is not the source of its default route.</summary>
-    public static bool Is(string address, VpnSite server) =>
-        IPAddress.Parse(address) is var parsed
-        && !IPAddress.IsLoopback(parsed)
-        && server.Machine().Contains(parsed)
-        && LocalAddresses.SourceFor(Internet)?.Equals(parsed) is false;
-
     /// <summary>Binds the masked Hysteria2 inbounds that would listen on all addresses.</summary>
     public static void Bind(JsonObject root, string address)
     {
@@ -40,8 +30,8 @@ internal static partial class SecondaryAddress
     }
 
     /// <summary>Whether <see cref="Bind"/> has given a config an address that the machine lacks now, so the engine cannot start.</summary>
-    public static bool IsLost(string config, VpnSite server) =>
-        Binding().Match(config) is { Success: true } binding && !server.Machine().Contains(IPAddress.Parse(binding.Groups[1].ValueSpan));
+    public static bool IsLost(string config, IReadOnlyList<IPAddress> machine) =>
+        Binding().Match(config) is { Success: true } binding && !machine.Contains(IPAddress.Parse(binding.Groups[1].ValueSpan));
 
     /// <summary>Undoes <see cref="Bind"/> in the text of a config.</summary>
     public static string Unbind(string config) => Binding().Replace(config, "");

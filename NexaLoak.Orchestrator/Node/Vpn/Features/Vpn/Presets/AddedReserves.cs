@@ -20,9 +20,9 @@ internal static class AddedReserves
 
     /// <summary>Changes a config in place.</summary>
     /// <exception cref="OperatorException">Their port is taken.</exception>
-    public static void AddTo(JsonObject root, int port, int vpnPort)
+    public static void AddTo(JsonObject root, RealityOptions options, int port, int vpnPort)
     {
-        string preset = PresetTemplates.Reality([], RealityOptions.From([]) with { HasReserves = true }, vpnPort);
+        string preset = PresetTemplates.Reality([], options with { HasReserves = true }, vpnPort);
         Inbound[] reserves = [.. JsonNode.Parse(preset)!.AsObject().Inbounds.Where(inbound => inbound.IsReserve)];
         RequireFree(root, port, vpnPort);
 

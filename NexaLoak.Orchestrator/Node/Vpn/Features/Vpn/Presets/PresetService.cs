@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -94,7 +95,7 @@ internal sealed class PresetService(
             throw new OperatorException(Message.Join(" ", missing));
         }
 
-        AddedReserves.AddTo(root, port ?? PresetReserves.PortBeside(settings.Port), settings.Port);
+        AddedReserves.AddTo(root, RealityOptions.From([]), port ?? PresetReserves.PortBeside(settings.Port), settings.Port);
         return root;
     }
 

@@ -24,7 +24,6 @@ internal sealed partial record RealityOptions(
 {
     private const string OwnSite = Inbound.OwnSite;
     private const string OwnDomain = "${domain}";
-    private const int RandomDigits = 16;
     private const int MaxHostLength = 253;
 
     /// <summary>Whether the target is the node's own TLS site.</summary>
@@ -37,7 +36,7 @@ internal sealed partial record RealityOptions(
     public int? ReservePort { get; init; }
 
     /// <summary>The values of a template, with defaults and new random ones for those that it lacks.</summary>
-    public static RealityOptions From(JsonObject template)
+    public static RealityOptions From(JsonObject template, Func<string> randomHex)
     {
         JsonObject reality = FrontIn(template)?.Reality ?? [];
         string? path = template
@@ -47,8 +46,8 @@ internal sealed partial record RealityOptions(
         return new RealityOptions(
             TargetIn(template),
             reality.List("serverNames") ?? [OwnDomain],
-            reality.List("shortIds") ?? [RandomHex()],
-            path ?? $"/{RandomHex()}",
+            reality.List("shortIds") ?? [randomHex()],
+            path ?? $"/{randomHex()}",
             reality.Text("minClientVer")
         )
         {
@@ -97,8 +96,6 @@ internal sealed partial record RealityOptions(
 
     private static Inbound? FrontIn(JsonObject template) =>
         template.Inbounds.FirstOrDefault(inbound => inbound.Reality is not null && !AddedReserves.IsRealityReserve(inbound));
-
-    private static string RandomHex() => RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true);
 
     [GeneratedRegex(@"\A(?<host>(?:[a-z0-9][a-z0-9-]{0,62}\.)*[a-z][a-z0-9-]{0,62})(?::(?<port>[0-9]{1,5}))?\z")]
     private static partial Regex HostAndPort();

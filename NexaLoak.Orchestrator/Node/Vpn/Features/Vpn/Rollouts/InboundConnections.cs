@@ -64,7 +64,7 @@ internal sealed partial class InboundConnections(
     {
         try
         {
-            string text = File.Exists(host.File) ? UserLists.ReadFile(host.File) : "{}";
+            string text = File.Exists(host.File) ? ConfigFile.Read(host.File) : "{}";
             var options = new JsonNodeOptions { PropertyNameCaseInsensitive = true };
             return InboundPorts.In(JsonNode.Parse(text, options, OperatorDocument.Syntax) as JsonObject ?? []);
         }

@@ -42,7 +42,7 @@ internal sealed class ChildHost(
         }
 
         log.Configure(File);
-        string configuration = System.IO.File.Exists(File) ? UserLists.ReadFile(File) : "{}";
+        string configuration = System.IO.File.Exists(File) ? ConfigFile.Read(File) : "{}";
         await meter.BeginAsync(Splice.SocketsOf(configuration, sessions.List));
         ListenerPorts ports = ChildConnections.ReadPorts(configuration);
         _process = await launcher.StartAsync("The VPN service", engine.Run(File), EngineEnvironment.For(configuration));
@@ -59,7 +59,7 @@ internal sealed class ChildHost(
     {
         int code = await _process!.Exited.WaitAsync(cancellationToken);
         string words = new ProgramOutcome(code == 0, log.Diagnostics(_process.LastLines)).LastLine;
-        return $"The VPN service exited with code {code}: {EngineMemory.ExplainExit(code, UserLists.HideSecrets(words, File))}";
+        return $"The VPN service exited with code {code}: {EngineMemory.ExplainExit(code, ConfigFile.HideSecrets(words, File))}";
     }
 
     /// <inheritdoc/>

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -36,7 +35,7 @@ internal static class DataPlaneComparison
         if (file is not null && DataPlaneHost.ParseLabel(run.Label) is (_, var engine))
         {
             ProgramFiles files = EngineNeeds.OfTest(engine.Test(file), file);
-            await RequireAsync(engine.Test(file), error => $"cannot run {engine.Name}: {UserLists.HideSecrets(error, file)}", files);
+            await RequireAsync(engine.Test(file), error => $"cannot run {engine.Name}: {ConfigFile.HideSecrets(error, file)}", files);
         }
 
         return false;

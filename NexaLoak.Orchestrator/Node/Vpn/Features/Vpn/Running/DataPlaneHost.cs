@@ -65,7 +65,7 @@ internal sealed class DataPlaneHost(
             return false;
         }
 
-        string configuration = UserLists.ReadFile(File);
+        string configuration = ConfigFile.Read(File);
         sessions.Follow(new DataPlaneConnections(dataPlane, engine.Pid));
         await meter.ResumeAsync(engine.Note, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         if (ParseLabel(engine.Label) is not (var hash, var program) || hash != Hash(configuration))
@@ -112,7 +112,7 @@ internal sealed class DataPlaneHost(
             System.IO.File.Delete(Path.Combine(site.DataDirectory, Path.GetFileName(site.UsersSocket)));
         }
 
-        string configuration = UserLists.ReadFile(File);
+        string configuration = ConfigFile.Read(File);
         adopted.OnStarting(configuration);
         await meter.ResumeAsync(ByteString.Empty, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         string label = $"{Hash(configuration)} {engine.Kind} {engine.Version} {engine.Program}";
@@ -132,7 +132,7 @@ internal sealed class DataPlaneHost(
     public async Task<string> WaitForEndAsync(CancellationToken cancellationToken)
     {
         DataPlaneReply end = await dataPlane.WaitForExitAsync(DataPlaneClient.Engine, cancellationToken);
-        string lastLine = UserLists.HideSecrets(end.LastLine, File);
+        string lastLine = ConfigFile.HideSecrets(end.LastLine, File);
 
         // The caller of a cancelled wait may have started the next engine already.
         cancellationToken.ThrowIfCancellationRequested();

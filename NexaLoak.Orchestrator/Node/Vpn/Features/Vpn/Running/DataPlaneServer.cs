@@ -206,7 +206,7 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool>
         }
 
         ListenerPorts ports = ChildConnections.ReadPorts(
-            File.Exists(request.EngineConfiguration) ? UserLists.ReadFile(request.EngineConfiguration) : "{}"
+            File.Exists(request.EngineConfiguration) ? ConfigFile.Read(request.EngineConfiguration) : "{}"
         );
         ChildProcess process = await launcher.StartAsync(request.Program, request.Command, request.Environment);
         _programs[request.Program] = new DataPlaneProgram(process, request.Label, log, ports, time);

@@ -22,7 +22,7 @@ internal sealed partial class EngineLog(ILogger<EngineLog> logger)
             _settings = default;
             try
             {
-                _settings = AccessLog.DelegatedIn(UserLists.Read(UserLists.ReadFile(configurationFile)));
+                _settings = AccessLog.DelegatedIn(UserLists.Read(ConfigFile.Read(configurationFile)));
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
             {

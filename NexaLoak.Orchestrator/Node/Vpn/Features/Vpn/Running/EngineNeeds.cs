@@ -16,7 +16,7 @@ internal static class EngineNeeds
     /// <param name="file">Its config.</param>
     public static ProgramFiles Of(IReadOnlyList<string> command, string file)
     {
-        string configuration = UserLists.ReadFile(file);
+        string configuration = ConfigFile.Read(file);
         JsonObject root = UserLists.Read(configuration);
         ILookup<string, string> paths = PathsIn(root, "").ToLookup(one => one.Key, one => one.Path, StringComparer.OrdinalIgnoreCase);
         string[] own = [.. paths["listen"].Select(socket => Listener.Parse(socket).Text), .. paths["dsSettings"]];
@@ -57,7 +57,7 @@ internal static class EngineNeeds
         [
             Path.GetDirectoryName(program),
             .. variables.Select(variable => variable.Split('=', 2)[^1]),
-            .. GeoFolder.ConfiguredIn(root),
+            .. GeoNames.ConfiguredIn(root),
             Environment.GetEnvironmentVariable($"XRAY{DirectorySuffix}"),
             Environment.GetEnvironmentVariable($"V2RAY{DirectorySuffix}"),
         ];

@@ -16,16 +16,12 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 /// </summary>
 internal static class Splice
 {
-    // Xray 26.5.3 reads only its process environment. Later versions let the config's "env" override it, under either name.
-    private const string Variable = "XRAY_BUF_SPLICE";
-    private const string Setting = "xray.buf.splice";
-
     // Twice Xray's default buffer.
     private const int MinBufferBytes = 1 << 20;
 
     /// <summary>The variables for an engine with this config.</summary>
     public static Dictionary<string, string> EnvironmentFor(string configuration) =>
-        PortsIn(configuration).All(port => port > 0 && CanRead(port)) ? [] : new() { [Variable] = "off" };
+        PortsIn(configuration).All(port => port > 0 && CanRead(port)) ? [] : new() { [SpliceSettings.Variable] = "off" };
 
     /// <summary>The sockets whose downloads an engine with this config may splice; <c>null</c> for none.</summary>
     public static DownloadSockets? SocketsOf(string configuration, Func<IEnumerable<UserConnection>> owners) =>
@@ -48,12 +44,6 @@ internal static class Splice
         return MinBufferBytes + sizes.DefaultIfEmpty().Max();
     }
 
-    /// <summary>Whether a VPN config turns splice on, although the node cannot measure an inbound's downloads.</summary>
-    public static bool IsForced(Inbound inbound) =>
-        inbound.Json.Root["env"] is JsonObject variables
-        && (variables.Text(Setting) ?? variables.Text(Variable)) is "auto" or "enable"
-        && PortOf(inbound) == 0;
-
     // One port for each inbound on which the fleet's users can use Vision; 0 if its downloads cannot be measured.
     private static int[] PortsIn(string configuration)
     {
@@ -73,7 +63,7 @@ internal static class Splice
             [
                 .. from inbound in root.Inbounds
                 where tags.Contains(inbound.Tag)
-                select PortOf(inbound) into port
+                select SpliceSettings.PortOf(inbound) into port
                 where port is not null
                 select port.Value,
             ];
@@ -84,12 +74,6 @@ internal static class Splice
             return [0];
         }
     }
-
-    // Xray does not splice to a Unix socket. With the PROXY protocol, its log does not name the socket's peer.
-    private static int? PortOf(Inbound inbound) =>
-        inbound.Listener.IsSocket ? null
-        : inbound is { AcceptsProxyProtocol: not true, Ports: [var only] } && only.First == only.Last ? only.First
-        : 0;
 
     // Some container kernels have no socket diagnostics.
     private static bool CanRead(int port)
