@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Benchmarks.Engines;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Benchmarks.Servers;
 

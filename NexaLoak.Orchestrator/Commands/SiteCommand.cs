@@ -5,6 +5,7 @@ using System.Text.Json;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Commands;
 

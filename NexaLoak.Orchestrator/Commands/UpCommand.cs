@@ -15,6 +15,7 @@ using NexaLoak.Orchestrator.Up;
 using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Orchestrator.Up.Preflight;
 using NexaLoak.Orchestrator.Up.Stages;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Commands;
 

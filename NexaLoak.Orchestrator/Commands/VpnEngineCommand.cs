@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Commands;
 

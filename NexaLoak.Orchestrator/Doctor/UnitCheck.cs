@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Doctor;
 

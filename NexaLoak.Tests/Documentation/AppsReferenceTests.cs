@@ -1,5 +1,4 @@
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
+using NexaLoak.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Documentation;

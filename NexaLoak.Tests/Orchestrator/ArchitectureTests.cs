@@ -14,9 +14,10 @@ public sealed partial class ArchitectureTests
     {
         ["NexaLoak.Contracts"] = [],
         ["NexaLoak.State"] = ["NexaLoak.Contracts", "Raft.Core"],
+        ["NexaLoak.Xray"] = ["NexaLoak.Contracts", "NexaLoak.State"],
         ["NexaLoak.Runtime"] = ["NexaLoak.Contracts", "NexaLoak.State", "Raft.Core", "Raft.Transport.Grpc"],
         ["NexaLoak.Providers"] = ["NexaLoak.Runtime"],
-        ["NexaLoak.Vpn"] = ["NexaLoak.Runtime"],
+        ["NexaLoak.Vpn"] = ["NexaLoak.Runtime", "NexaLoak.Xray"],
         ["NexaLoak.Features"] = ["NexaLoak.Providers", "NexaLoak.Runtime", "NexaLoak.Vpn"],
         ["NexaLoak.Node"] = ["NexaLoak.Features", "NexaLoak.Providers", "NexaLoak.Runtime", "NexaLoak.Vpn", "Raft.Storage.Faster"],
         ["NexaLoak.Demo"] = ["NexaLoak.Node"],
@@ -29,19 +30,20 @@ public sealed partial class ArchitectureTests
         ["Commands"] =
         [
             "Api", "Compatibility", "Configuration", "Demo", "Doctor", "Features", "Fleet", "Hosting", "Probe", "Processes", "Providers",
-            "Recovery", "Remote", "Sealing", "Up",
+            "Recovery", "Remote", "Sealing", "Up", "Xray",
         ],
         ["Recovery"] = ["Configuration", "Features", "Fleet", "Hosting", "Sealing"],
         ["Remote"] = ["Api", "Configuration", "Fleet.Membership.Addresses", "Processes"],
-        ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Processes", "Providers", "Sealing"],
-        ["Up"] = ["Api", "Compatibility.Panels", "Configuration", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
+        ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Processes", "Providers", "Sealing", "Xray"],
+        ["Up"] = ["Api", "Compatibility.Panels", "Configuration", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing", "Xray"],
         ["Demo.Emulators"] = ["Providers"],
-        ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers"],
-        ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers"],
+        ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers", "Xray"],
+        ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers", "Xray"],
         ["Probe"] = ["Configuration", "Features.Bans.Page", "Fleet"],
         ["Dashboard"] = ["Api", "Fleet"],
-        ["Compatibility"] = ["Api", "Configuration", "Features", "Fleet"],
-        ["Features"] = ["Api", "Compatibility", "Configuration", "Fleet", "Processes", "Providers.Certificates", "Providers.Chats", "Providers.Clouds", "Providers.Dns", "Providers.Reach", "Providers.Shell", "Sealing"],
+        ["Compatibility"] = ["Api", "Configuration", "Features", "Fleet", "Xray"],
+        ["Features"] = ["Api", "Compatibility", "Configuration", "Fleet", "Processes", "Providers.Certificates", "Providers.Chats", "Providers.Clouds", "Providers.Dns", "Providers.Reach", "Providers.Shell", "Sealing", "Xray"],
+        ["Xray"] = ["Fleet"],
         ["Api"] = ["Fleet"],
         ["Processes"] = ["Api", "Configuration"],
         ["Providers"] = ["Configuration", "Fleet"],
@@ -90,6 +92,7 @@ public sealed partial class ArchitectureTests
 
     [TestCase("Contracts")]
     [TestCase("State")]
+    [TestCase("Xray")]
     public void A_pure_project_has_no_web_framework(string folder)
     {
         XElement project = XElement.Load(Path.Combine(Root, folder, $"NexaLoak.{folder}.csproj"));

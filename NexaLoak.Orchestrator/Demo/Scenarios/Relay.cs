@@ -4,9 +4,9 @@ using System.Net;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer;
 using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Xray.Profiles;
 using AddressResolver = NexaLoak.Orchestrator.Demo.Observation.AddressResolver;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;

@@ -2,8 +2,8 @@ using System.Text.Json;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Mesh;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Doctor.Firewall;
 

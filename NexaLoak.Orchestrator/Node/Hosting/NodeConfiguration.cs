@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Features.Membership.Voting;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Hosting;
 

@@ -1,5 +1,5 @@
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 

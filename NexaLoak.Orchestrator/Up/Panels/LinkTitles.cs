@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Compatibility.Panels;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 

@@ -4,10 +4,8 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Compatibility.Panels;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Users.Administration;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 

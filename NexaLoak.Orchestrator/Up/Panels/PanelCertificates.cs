@@ -1,10 +1,8 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Vpn.Certificates;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Up.Preflight;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 

@@ -1,9 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 

@@ -1,9 +1,8 @@
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 

@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Remote;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 

@@ -1,12 +1,11 @@
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Panels;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Xray.Presets;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 

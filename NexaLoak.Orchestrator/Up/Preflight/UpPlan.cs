@@ -1,10 +1,9 @@
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Orchestrator.Up.Stages;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 

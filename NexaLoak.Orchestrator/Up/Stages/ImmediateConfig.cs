@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
 

@@ -1,9 +1,8 @@
 using System.Net;
 using System.Web;
 using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Paths;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Presets;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
 

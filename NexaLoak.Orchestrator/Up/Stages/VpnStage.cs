@@ -2,11 +2,11 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Orchestrator.Up.Preflight;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Presets;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
 

@@ -8,7 +8,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NexaLoak.Tests.Orchestrator.ControlChannel;
 using NUnit.Framework;
 

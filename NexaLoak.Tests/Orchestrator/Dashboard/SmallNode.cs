@@ -10,6 +10,7 @@ using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.State;
 using Raft.Core.Membership;
 using Raft.Core.Node;

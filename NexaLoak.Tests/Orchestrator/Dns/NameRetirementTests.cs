@@ -1,9 +1,9 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NUnit.Framework;
 

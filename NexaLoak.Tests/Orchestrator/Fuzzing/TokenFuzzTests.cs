@@ -9,12 +9,12 @@ using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Membership.Locations;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Shell;
 using NexaLoak.Orchestrator.Remote;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Fuzzing;

@@ -4,12 +4,12 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Health;

@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 

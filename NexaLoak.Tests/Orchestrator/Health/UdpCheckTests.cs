@@ -1,9 +1,8 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Health.Checks;
-using NexaLoak.Orchestrator.Features.Vpn.Certificates;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Server;
 using NexaLoak.Tests.Orchestrator.Users;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;

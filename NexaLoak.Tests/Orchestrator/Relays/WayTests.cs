@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Compatibility.P2prc;
 using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
 using static NexaLoak.Tests.Orchestrator.Relays.RelayFleet;

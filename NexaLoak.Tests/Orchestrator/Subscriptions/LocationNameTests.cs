@@ -1,6 +1,6 @@
-using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Xray.Profiles;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
 using NUnit.Framework;

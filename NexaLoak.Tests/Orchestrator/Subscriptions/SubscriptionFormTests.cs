@@ -1,6 +1,7 @@
 using System.Text;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions;

@@ -1,6 +1,4 @@
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions;

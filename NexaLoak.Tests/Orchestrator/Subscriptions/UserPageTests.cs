@@ -1,7 +1,7 @@
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Links;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions;

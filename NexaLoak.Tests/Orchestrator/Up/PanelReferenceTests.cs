@@ -4,8 +4,8 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
-using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Up.Panels;
+using NexaLoak.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 using static NexaLoak.Tests.Orchestrator.Up.SampleSubscriptions;
 

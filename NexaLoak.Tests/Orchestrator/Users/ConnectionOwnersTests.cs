@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;

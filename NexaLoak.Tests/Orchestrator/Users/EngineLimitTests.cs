@@ -2,7 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NUnit.Framework;
 

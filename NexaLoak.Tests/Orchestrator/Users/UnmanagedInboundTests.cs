@@ -1,6 +1,5 @@
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;

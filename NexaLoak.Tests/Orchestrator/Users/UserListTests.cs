@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;

@@ -1,10 +1,9 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Server;
 using NexaLoak.Tests.Orchestrator.Compatibility.Panels;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NexaLoak.Tests.Orchestrator.Traffic;

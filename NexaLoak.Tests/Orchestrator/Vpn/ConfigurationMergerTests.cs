@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

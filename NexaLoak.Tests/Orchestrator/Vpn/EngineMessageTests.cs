@@ -2,8 +2,9 @@ using System.Globalization;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

@@ -1,5 +1,4 @@
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Firewall;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

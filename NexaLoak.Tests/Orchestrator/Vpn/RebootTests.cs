@@ -1,7 +1,7 @@
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

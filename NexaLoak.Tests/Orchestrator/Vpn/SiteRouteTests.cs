@@ -1,11 +1,9 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Presets;
+using NexaLoak.Orchestrator.Xray.Server;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NUnit.Framework;
 

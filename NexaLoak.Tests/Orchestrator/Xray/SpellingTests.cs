@@ -1,7 +1,7 @@
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Xray;

@@ -5,10 +5,10 @@ using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Up.Stages;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NexaLoak.Tests.Simulation.Fleet;
 using NUnit.Framework;
 

@@ -1,6 +1,6 @@
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Tests.Simulation.Engines;
 

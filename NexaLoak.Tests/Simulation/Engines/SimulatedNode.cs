@@ -17,6 +17,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.Relays;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn;

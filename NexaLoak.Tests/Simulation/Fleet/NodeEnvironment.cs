@@ -30,6 +30,7 @@ using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Orchestrator.Providers.Reach;
 using NexaLoak.Orchestrator.Providers.Shell;
 using NexaLoak.Orchestrator.Sealing;
+using NexaLoak.Orchestrator.Xray.Config;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 

@@ -3,10 +3,10 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 

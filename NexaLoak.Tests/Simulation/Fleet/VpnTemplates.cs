@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Xray.Presets;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 

@@ -3,11 +3,11 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Containment;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NexaLoak.Tests.Simulation.Fleet;
 using NUnit.Framework;
 

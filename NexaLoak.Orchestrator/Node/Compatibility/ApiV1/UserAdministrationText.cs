@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 

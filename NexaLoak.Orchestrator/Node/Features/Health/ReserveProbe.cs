@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
+using NexaLoak.Orchestrator.Xray.Links;
 using Org.BouncyCastle.Crypto.Digests;
 
 namespace NexaLoak.Orchestrator.Features.Health;

@@ -2,7 +2,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
-using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;
 

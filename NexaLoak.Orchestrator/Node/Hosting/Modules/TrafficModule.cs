@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;
 

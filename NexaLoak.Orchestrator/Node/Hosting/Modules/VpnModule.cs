@@ -13,6 +13,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;
 

@@ -1,5 +1,5 @@
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
 

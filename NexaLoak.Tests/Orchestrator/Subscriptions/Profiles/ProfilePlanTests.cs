@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 

@@ -6,7 +6,8 @@ using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Server;
 using NexaLoak.Tests.Orchestrator.Vpn;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Site;

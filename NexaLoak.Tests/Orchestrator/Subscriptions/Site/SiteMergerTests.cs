@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Site;

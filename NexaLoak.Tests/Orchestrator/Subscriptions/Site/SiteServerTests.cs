@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Site;

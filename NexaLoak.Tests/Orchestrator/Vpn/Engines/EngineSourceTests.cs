@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 using NUnit.Framework.Constraints;
 

@@ -1,10 +1,10 @@
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.State;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Keys;

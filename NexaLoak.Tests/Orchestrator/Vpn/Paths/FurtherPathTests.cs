@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 

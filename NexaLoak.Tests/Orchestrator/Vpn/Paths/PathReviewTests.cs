@@ -1,9 +1,10 @@
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 

@@ -1,14 +1,11 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
-using NexaLoak.Orchestrator.Features.Vpn.Paths;
-using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
 using NexaLoak.Tests.Orchestrator.Vpn.Paths;
 using NUnit.Framework;

@@ -10,6 +10,7 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
 using NUnit.Framework;

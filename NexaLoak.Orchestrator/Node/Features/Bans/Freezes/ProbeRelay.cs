@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
 

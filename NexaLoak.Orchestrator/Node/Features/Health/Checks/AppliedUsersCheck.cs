@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 

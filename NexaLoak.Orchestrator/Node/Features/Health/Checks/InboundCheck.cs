@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 

@@ -1,15 +1,12 @@
 using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Certificates;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 

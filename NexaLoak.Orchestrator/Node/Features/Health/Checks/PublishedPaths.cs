@@ -1,5 +1,5 @@
 using System.Net;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 

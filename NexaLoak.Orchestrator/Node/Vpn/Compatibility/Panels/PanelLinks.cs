@@ -2,12 +2,9 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Users.Links;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Impact;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 

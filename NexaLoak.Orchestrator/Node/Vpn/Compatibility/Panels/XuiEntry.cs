@@ -1,5 +1,5 @@
 using System.Text.Json;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 

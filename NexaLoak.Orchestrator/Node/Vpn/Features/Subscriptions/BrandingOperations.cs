@@ -1,9 +1,9 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Subscriptions;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 

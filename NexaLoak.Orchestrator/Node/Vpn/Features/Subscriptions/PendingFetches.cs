@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
-using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Subscriptions;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 

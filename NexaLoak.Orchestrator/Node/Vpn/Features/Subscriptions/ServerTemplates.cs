@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Xray.Profiles;
+
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>Finds the token and the format in a URL. Other panels let operators choose any prefix, so only the end counts.</summary>

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 

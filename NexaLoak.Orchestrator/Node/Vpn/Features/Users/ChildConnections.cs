@@ -6,6 +6,7 @@ using Microsoft.Win32.SafeHandles;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 

@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 

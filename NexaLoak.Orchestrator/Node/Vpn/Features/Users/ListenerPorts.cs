@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Server;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Users;

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Xray.Config;
+
 namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>One user gets into an inbound of a service that runs, or out of it.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
 

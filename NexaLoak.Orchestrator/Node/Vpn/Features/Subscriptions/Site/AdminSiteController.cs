@@ -1,11 +1,11 @@
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Config;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;

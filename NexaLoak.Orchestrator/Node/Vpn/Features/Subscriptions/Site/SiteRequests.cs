@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Xray.Config;
+
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 
 /// <summary>A program that serves a VPN, and how this version of it wants to be called.</summary>

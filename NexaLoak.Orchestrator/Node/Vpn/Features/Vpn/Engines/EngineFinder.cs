@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 

@@ -7,6 +7,8 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 

@@ -1,10 +1,9 @@
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 

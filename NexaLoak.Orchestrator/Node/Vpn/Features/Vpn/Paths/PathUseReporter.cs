@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;

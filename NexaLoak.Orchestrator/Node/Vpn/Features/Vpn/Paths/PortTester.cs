@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -8,6 +7,7 @@ using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Links;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;

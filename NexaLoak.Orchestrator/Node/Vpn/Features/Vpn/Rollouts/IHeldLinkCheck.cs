@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 

@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Xray.Config;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;

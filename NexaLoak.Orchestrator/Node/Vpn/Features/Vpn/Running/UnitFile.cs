@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 

@@ -1,9 +1,0 @@
-namespace NexaLoak.Orchestrator.Features.Subscriptions.Apps;
-
-/// <summary>How a user switches on an app's automatic updates.</summary>
-internal enum UpdateAdvice
-{
-    InSettings,
-    BySwitch,
-    ByInterval,
-}
