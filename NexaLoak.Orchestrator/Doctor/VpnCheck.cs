@@ -2,9 +2,9 @@ using System.Net;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Xray.Config;
 

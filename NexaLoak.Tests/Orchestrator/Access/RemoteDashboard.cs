@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Server;
 using NexaLoak.Tests.Orchestrator.Api;

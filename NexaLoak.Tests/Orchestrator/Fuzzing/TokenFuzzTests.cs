@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Membership.Locations;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Providers.Dns;

@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Links;

@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator.Features.Health.Checks;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Processes;
 using NUnit.Framework;
 

@@ -1,8 +1,8 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Health.Checks;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;

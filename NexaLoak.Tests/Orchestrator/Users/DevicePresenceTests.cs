@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;

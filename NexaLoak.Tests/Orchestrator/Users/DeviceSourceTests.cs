@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;

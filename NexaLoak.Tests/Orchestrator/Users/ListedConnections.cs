@@ -1,5 +1,5 @@
 using System.Net;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 

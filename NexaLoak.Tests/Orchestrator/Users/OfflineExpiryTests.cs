@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 

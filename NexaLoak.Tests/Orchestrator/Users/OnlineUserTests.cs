@@ -1,5 +1,7 @@
 using System.Net;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Win32.SafeHandles;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;

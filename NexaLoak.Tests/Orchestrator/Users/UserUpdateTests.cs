@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Server;

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Edge;
-using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;

@@ -1,8 +1,9 @@
 using System.Net;
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Planning;
 using NexaLoak.Orchestrator.Features.Vpn.Running;

@@ -1,6 +1,6 @@
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Features.Edge;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;

@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Health.Checks;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;

@@ -2,6 +2,8 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Xray.Config;
 

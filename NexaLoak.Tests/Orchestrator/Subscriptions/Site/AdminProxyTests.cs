@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 

@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Xray.Server;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;

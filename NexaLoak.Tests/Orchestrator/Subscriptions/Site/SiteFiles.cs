@@ -4,7 +4,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Server;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;

@@ -1,5 +1,5 @@
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;

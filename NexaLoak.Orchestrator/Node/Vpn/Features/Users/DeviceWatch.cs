@@ -1,4 +1,6 @@
 using Grpc.Core;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;

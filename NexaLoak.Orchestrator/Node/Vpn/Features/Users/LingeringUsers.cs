@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 

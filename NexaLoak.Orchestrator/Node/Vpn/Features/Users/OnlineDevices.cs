@@ -1,4 +1,6 @@
 using System.Net;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using Key = (ulong User, uint Device);

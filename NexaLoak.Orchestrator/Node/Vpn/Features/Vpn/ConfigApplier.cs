@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;

@@ -1,5 +1,5 @@
 using System.Text;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Accounts;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Planning;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;

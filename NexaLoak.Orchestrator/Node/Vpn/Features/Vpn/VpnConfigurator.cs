@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Running;

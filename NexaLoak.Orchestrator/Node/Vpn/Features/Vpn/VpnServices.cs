@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Geo;

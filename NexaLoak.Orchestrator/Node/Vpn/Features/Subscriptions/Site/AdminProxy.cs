@@ -6,6 +6,7 @@ using System.Text;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;

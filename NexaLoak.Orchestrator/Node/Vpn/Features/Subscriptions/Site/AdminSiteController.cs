@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;

@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Protos;

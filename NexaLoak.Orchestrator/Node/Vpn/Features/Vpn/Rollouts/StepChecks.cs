@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;

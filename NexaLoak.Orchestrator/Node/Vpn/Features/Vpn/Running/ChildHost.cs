@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Processes;
 

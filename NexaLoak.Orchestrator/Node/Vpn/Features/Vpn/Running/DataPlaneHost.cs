@@ -3,7 +3,7 @@ using System.Text;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;

@@ -1,6 +1,6 @@
 using System.Net;
 using Google.Protobuf;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 

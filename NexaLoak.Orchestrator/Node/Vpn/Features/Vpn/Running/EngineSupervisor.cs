@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;

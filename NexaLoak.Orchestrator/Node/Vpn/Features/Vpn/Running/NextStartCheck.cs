@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;

@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Xray.Config;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>One user gets into an inbound of a service that runs, or out of it.</summary>
 /// <param name="Inbound">The inbound's tag.</param>

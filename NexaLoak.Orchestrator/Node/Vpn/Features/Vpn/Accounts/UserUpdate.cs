@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>
 /// The changes of one update of an engine's users, in the order in which to send them. An import takes minutes on a slow server, so newer

@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Server;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>
 /// Learns from the access log of an engine, a child of this process, which user owns which connection. That stays in memory, and is

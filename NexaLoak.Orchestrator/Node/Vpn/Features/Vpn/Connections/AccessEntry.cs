@@ -3,7 +3,7 @@ using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Profiles;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>An accepted request in the engine's access log.</summary>
 /// <param name="Connection">Its user and source.</param>

@@ -2,7 +2,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>The connections of the fleet's users to a running engine.</summary>
 internal interface IEngineConnections

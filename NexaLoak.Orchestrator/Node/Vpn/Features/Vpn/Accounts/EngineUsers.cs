@@ -7,7 +7,7 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Config;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>Changes and lists the users of an engine that runs.</summary>
 internal sealed class EngineUsers : IEngineUsers

@@ -1,13 +1,13 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Grpc.Core;
-using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Server;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>Lets users into a service that runs, and out of it, without a restart: that would cut all others off.</summary>
 internal sealed partial class RunningUsers(

@@ -1,11 +1,9 @@
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Xray.Server;
 
-namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
+namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>
 /// Runs the site while the engine's config uses it. REALITY needs its target for every handshake, so the site is a process beside the

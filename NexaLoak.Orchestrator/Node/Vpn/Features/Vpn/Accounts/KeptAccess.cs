@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Server;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>Decides whether a connection may stay open after its user's label has changed. Thread-safe.</summary>
 /// <param name="root">The engine's config.</param>

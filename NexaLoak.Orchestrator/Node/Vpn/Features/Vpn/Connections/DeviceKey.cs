@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Fleet.Users;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>A short hash of the network from which a user is connected. It tells devices apart, and does not reveal the network.</summary>
 internal static class DeviceKey

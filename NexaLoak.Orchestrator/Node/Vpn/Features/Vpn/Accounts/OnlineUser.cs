@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>A user who has open requests from an address, on any inbound, as the engine lists it.</summary>
 /// <param name="Label">What the engine knows the user by.</param>

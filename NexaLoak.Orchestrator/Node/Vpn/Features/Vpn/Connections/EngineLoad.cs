@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Processes;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>Tells an engine that answers late because it lacks CPU from one that hangs. Thread-safe.</summary>
 internal sealed partial class EngineLoad(OpenSessions sessions, TimeProvider time, ILogger<EngineLoad> logger)

@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>A connection as the access log names it.</summary>
 /// <param name="Label">What the engine knows the user by; empty for a client that is not one of the fleet's users.</param>

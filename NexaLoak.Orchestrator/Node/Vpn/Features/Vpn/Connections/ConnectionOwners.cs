@@ -2,7 +2,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Xray.Server;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>Matches the access log with the engine's sockets. It does no I/O, and is not thread-safe.</summary>
 /// <remarks>

@@ -2,7 +2,7 @@ using System.Text;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>Identifies the set of credentials that are let in, at the cost of the changes since the last call. Not thread-safe.</summary>
 internal sealed class ServedUsersDigest

@@ -1,12 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
-namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
+namespace NexaLoak.Orchestrator.Features.Vpn;
 
 /// <summary>The admin name's certificate on a voter, and its file for an engine that ends TLS in front of the site. Thread-safe.</summary>
 internal sealed class AdminCertificate(VpnSite server, IFleetSecrets? secrets = null)

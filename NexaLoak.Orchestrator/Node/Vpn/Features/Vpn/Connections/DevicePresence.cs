@@ -1,7 +1,7 @@
 using NexaLoak.Orchestrator.Protos;
 using Key = (ulong User, uint Device);
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>Decides which devices this server reports, and which it refuses. It does no I/O, and is not thread-safe.</summary>
 /// <remarks>

@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>Knows whose connections are open, and ends those of users who have lost access: the engine only refuses new ones.</summary>
 internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessions> logger)

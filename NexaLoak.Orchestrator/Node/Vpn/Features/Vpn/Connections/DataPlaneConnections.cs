@@ -2,7 +2,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>
 /// The connections of an engine in the data plane. The data plane reads the access log even while no node runs, and it ends connections

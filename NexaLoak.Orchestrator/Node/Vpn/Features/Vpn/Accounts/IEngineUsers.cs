@@ -1,4 +1,4 @@
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>A connection to the user API of a running engine.</summary>
 internal interface IEngineUsers : IDisposable

@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Server;
 using Raft.Core.Node;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Accounts;
 
 /// <summary>
 /// Removes expired users from the engine after a node has started without a leader. The node's state may then be a little older than the

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Xray.Config;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>On which local ports the socket of a logged request can be.</summary>
 internal sealed class ListenerPorts

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
+namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>
 /// What a voter's site needs for the admin URL. It has a file of its own, so that a change does not restart the site.

@@ -2,7 +2,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>When each user last made a request from each address. It does no I/O, and is not thread-safe.</summary>
 internal sealed class RecentRequests

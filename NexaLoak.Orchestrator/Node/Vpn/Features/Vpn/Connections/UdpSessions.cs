@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features.Vpn.Connections;
 
 /// <summary>The sessions of clients that share a UDP socket of the engine. It does no I/O, and is not thread-safe.</summary>
 /// <remarks>
