@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Orchestrator.Xray.Profiles;
-using NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+using NexaLoak.Tests.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions;

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Links;
-using NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
 using NexaLoak.Tests.Orchestrator.Vpn;
+using NexaLoak.Tests.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;

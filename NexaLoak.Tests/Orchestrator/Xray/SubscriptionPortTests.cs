@@ -1,7 +1,7 @@
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>On which port a config serves subscriptions.</summary>
 [Parallelizable(ParallelScope.All)]

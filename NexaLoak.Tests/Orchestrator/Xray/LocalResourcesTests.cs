@@ -3,7 +3,7 @@ using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Presets;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Vpn;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 internal sealed class LocalResourcesTests
 {

@@ -2,7 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Users;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>What operators hear of inbounds that list their own clients.</summary>
 [Parallelizable(ParallelScope.All)]

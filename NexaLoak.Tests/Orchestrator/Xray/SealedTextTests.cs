@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Vpn;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>Which values leave a config's text, and where they can return.</summary>
 public sealed class SealedTextTests

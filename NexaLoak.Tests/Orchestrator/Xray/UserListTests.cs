@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Users;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>Who stands among the clients of which inbound.</summary>
 [Parallelizable(ParallelScope.All)]

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Vpn;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>What is added to an operator's configuration, and what stays as it was.</summary>
 [Parallelizable(ParallelScope.All)]

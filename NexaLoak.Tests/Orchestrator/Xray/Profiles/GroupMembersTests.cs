@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+namespace NexaLoak.Tests.Orchestrator.Xray.Profiles;
 
 /// <summary>Which blocks the group <c>auto</c> survives, and the order of its members.</summary>
 [Parallelizable(ParallelScope.All)]

@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Users;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>Which limits are reported as failing. <see cref="EngineLimitTests"/> compares such verdicts with real engines.</summary>
 [Parallelizable]

@@ -1,7 +1,7 @@
 using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Orchestrator.Xray.Profiles;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+namespace NexaLoak.Tests.Orchestrator.Xray.Profiles;
 
 /// <summary>The entries of a fleet with independent paths: three inbounds on port 443, a TCP reserve and a UDP reserve.</summary>
 internal static class DefaultEntries

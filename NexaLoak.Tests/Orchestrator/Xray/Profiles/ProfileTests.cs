@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Xray.Profiles;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+namespace NexaLoak.Tests.Orchestrator.Xray.Profiles;
 
 /// <summary>What apps get, in each form: as it was when it was last looked at, and as the programs behind the apps read it.</summary>
 [Parallelizable(ParallelScope.All)]

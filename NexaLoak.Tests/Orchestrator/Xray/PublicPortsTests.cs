@@ -1,7 +1,7 @@
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Vpn;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 [Parallelizable(ParallelScope.All)]
 public sealed class PublicPortsTests

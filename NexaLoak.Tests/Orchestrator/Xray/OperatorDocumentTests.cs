@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Vpn;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>Documents as people write and save them.</summary>
 [Parallelizable(ParallelScope.All)]

@@ -2,7 +2,7 @@ using System.Globalization;
 using NUnit.Framework;
 using YamlDotNet.Serialization;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+namespace NexaLoak.Tests.Orchestrator.Xray.Profiles;
 
 /// <summary>
 /// Reads a profile as mihomo does, by the options of its outbounds and groups: it is YAML, each proxy has what its kind can't do without, no name comes twice, and groups and rules lead to what there is.

@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Users;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>The links by which phone apps take a server in, letter by letter as they read them.</summary>
 [Parallelizable(ParallelScope.All)]

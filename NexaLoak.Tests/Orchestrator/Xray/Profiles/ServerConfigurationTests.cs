@@ -9,7 +9,7 @@ using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+namespace NexaLoak.Tests.Orchestrator.Xray.Profiles;
 
 /// <summary>What servers run by, made of the examples in the docs: as it was when it was last looked at.</summary>
 [UnsupportedOSPlatform("windows")]

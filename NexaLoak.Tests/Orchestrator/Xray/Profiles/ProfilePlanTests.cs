@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Orchestrator.Xray.Profiles;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+namespace NexaLoak.Tests.Orchestrator.Xray.Profiles;
 
 /// <summary>Which entries and groups a profile has.</summary>
 [Parallelizable(ParallelScope.All)]

@@ -7,9 +7,10 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
+using NexaLoak.Tests.Orchestrator.Users;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Users;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>Which inbounds get no link, which apps get no entry, and what <c>vpn set</c> says about it.</summary>
 [Parallelizable(ParallelScope.All)]

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+namespace NexaLoak.Tests.Orchestrator.Xray.Profiles;
 
 /// <summary>
 /// Reads a profile as sing-box 1.13 does, by the types in its folder <c>option</c>: it refuses a field that it does not know, a tag that comes twice, and one that leads nowhere. Fields that we never

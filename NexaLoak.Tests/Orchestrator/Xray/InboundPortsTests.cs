@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Vpn;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>The warning about a VPN config that fails every health check.</summary>
 public sealed class InboundPortsTests

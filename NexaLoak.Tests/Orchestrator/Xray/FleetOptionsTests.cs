@@ -3,7 +3,7 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Vpn;
+namespace NexaLoak.Tests.Orchestrator.Xray;
 
 /// <summary>Our own keys in a VPN config, and Xray's aliases. The cases use single quotes.</summary>
 [Parallelizable(ParallelScope.All)]
