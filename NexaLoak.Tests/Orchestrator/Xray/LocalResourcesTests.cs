@@ -41,7 +41,8 @@ internal sealed class LocalResourcesTests
                              "streamSettings": { "wsSettings": { "path": "/ws" } } }],
               "routing": { "rules": [{ "ip": ["192.0.2.0/24", "2001:db8::/32"] }] } }
             """;
-        string[] configs = [Usual, PresetTemplates.Tls([]), PresetTemplates.Reality([], RealityOptions.From([]), 443)];
+        string capitals = Usual.Replace("wsSettings", "WSSettings").Replace("email", "Email").Replace("password", "Password");
+        string[] configs = [Usual, capitals, PresetTemplates.Tls([]), PresetTemplates.Reality([], RealityOptions.From([]), 443)];
 
         Assert.That(configs.Select(config => LocalResources.FindAdded("", config)), Is.All.Null);
     }

@@ -1,7 +1,9 @@
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Presets;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Xray;
@@ -147,12 +149,30 @@ public sealed partial class SpellingTests
     [TestCase("freedom", "'Freedom'")]
     public void A_part(string part, string text)
     {
-        Assert.That(Config, Does.Contain($"«{part}: "));
+        Assert.That(Spell((part, text)), Is.Not.EqualTo(Spell()));
         Assert.That(AnswersTo(Spell((part, text))), Is.EqualTo(Usual.Value));
     }
 
     [Test]
     public void Keys_in_upper_case() => Assert.That(AnswersTo(UpperCase(JsonNode.Parse(Spell()))!.ToJsonString()), Is.EqualTo(Usual.Value));
+
+    [Test]
+    public void A_fallback_leads_to_any_port_of_an_inbound() =>
+        Assert.That(AnswersTo(Spell(("inner port", "'7000,8070-8080'"))), Is.EqualTo(Usual.Value));
+
+    [TestCase("80", "127.0.0.1:80")]
+    [TestCase(":80", "127.0.0.1:80")]
+    [TestCase("[::1]:80", "[::1]:80")]
+    [TestCase("site.test:80", "Unspecified/site.test:80")]
+    public void The_node_passes_visitors_to_a_destination(string dest, string endPoint) =>
+        Assert.That(new Decoy([], dest, 0).EndPoint?.ToString(), Is.EqualTo(endPoint));
+
+    [Test]
+    public void The_preset_keeps_the_path_of_XHTTP([Values("xhttp", "splithttp")] string name) =>
+        Assert.That(
+            RealityOptions.From(JsonNode.Parse(Spell(("xhttp", $"'network': '{name}', '{name}Settings'")))!.AsObject(), () => "").Path,
+            Is.EqualTo("/x")
+        );
 
     private static string OnLoopback(string listen, string host) =>
         Spell(("loopback", $"'{listen}'"), ("dest", $"'{host}:8080'"), ("target", $"'target': '{host}:8082'"));

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -229,6 +228,7 @@ internal sealed class ImpactCalculatorTests
     }
 
     [TestCase(""" "user": ["regexp:.+"], "outboundTag": "block" """, "2 lose all, refused", "blocks all users")]
+    [TestCase(""" "User": ["regexp:.+"], "OutboundTag": "block" """, "2 lose all, refused", "blocks all users")]
     [TestCase(""" "user": ["regexp:^nexa"], "outboundTag": "block", "network": "tcp" """, "2 at risk", "by \"user\"")]
     [TestCase(""" "user": ["regexp:.+"], "outboundTag": "elsewhere" """, "2 at risk", "by \"user\"")]
     [TestCase(""" "source": ["geoip:ir"], "outboundTag": "block" """, "2 at risk", "by \"source\"")]
