@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator;
@@ -57,14 +58,14 @@ public sealed partial class ArchitectureTests
         ["Features.Alerts"] = ["Features.Access"],
         ["Features.Bans.Freezes"] = ["Features.Subscriptions", "Features.Vpn"],
         ["Features.Dns"] = ["Features.Vpn.Impact"],
-        ["Features.Health"] = ["Features.Users", "Features.Vpn"],
+        ["Features.Health"] = ["Features.Vpn"],
         ["Features.Mesh"] = ["Compatibility.EtherGuard"],
-        ["Features.Monitoring.Speed"] = ["Features.Subscriptions", "Features.Users", "Features.Vpn"],
+        ["Features.Monitoring.Speed"] = ["Features.Subscriptions", "Features.Vpn"],
         ["Features.Relays"] = ["Compatibility.P2prc", "Features.Vpn"],
         ["Features.Subscriptions"] = ["Compatibility.Panels", "Features.Traffic", "Features.Users", "Features.Vpn"],
         ["Features.Traffic"] = ["Features.Vpn"],
-        ["Features.Users"] = ["Compatibility.Panels", "Features.Subscriptions", "Features.Traffic", "Features.Vpn"],
-        ["Features.Vpn"] = ["Features.Subscriptions", "Features.Traffic", "Features.Users"],
+        ["Features.Users"] = ["Compatibility.Panels", "Features.Vpn"],
+        ["Features.Vpn"] = ["Features.Traffic"],
     };
 
     private static IEnumerable<(string File, string Namespace, string Known)> Arrows =>
@@ -100,9 +101,10 @@ public sealed partial class ArchitectureTests
         Assert.That(project.Descendants("FrameworkReference"), Is.Empty);
     }
 
-    [Test]
-    public void The_state_uses_no_assembly_for_networks_processes_or_logs() => Assert.That(
-        typeof(FleetData).Assembly.GetReferencedAssemblies().Select(assembly => assembly.Name),
+    [TestCase(typeof(FleetData))]
+    [TestCase(typeof(Inbound))]
+    public void A_pure_project_uses_no_assembly_for_networks_processes_or_logs(Type member) => Assert.That(
+        member.Assembly.GetReferencedAssemblies().Select(assembly => assembly.Name),
         Has.None.Match(@"^(Microsoft\.|Grpc\.|System\.(Console|Diagnostics\.Process|Net\.(?!Primitives)))"));
 
     [Test]

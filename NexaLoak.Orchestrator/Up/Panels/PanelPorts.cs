@@ -61,7 +61,7 @@ internal static class PanelPorts
         JsonObject inbound = PanelLinks.ParseObject(
             """{ "protocol": "vless", "settings": { "clients": [], "decryption": "none", "fallbacks": [{ "dest": "${site}" }] } }"""
         );
-        (inbound["tag"], inbound["port"]) = (tag, port);
+        inbound.With("tag", tag).With("port", port);
         if (certificate is not null)
         {
             JsonNode files = new JsonObject { ["certificateFile"] = certificate, ["keyFile"] = key };
