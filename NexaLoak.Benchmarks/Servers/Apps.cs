@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Demo;
 using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Xray.Links;
 
 namespace NexaLoak.Benchmarks.Servers;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Benchmarks.Servers;

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Xray.Config;

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Transfer;

@@ -1,5 +1,3 @@
-using NexaLoak.Orchestrator.Protos;
-
 namespace NexaLoak.Orchestrator.Xray.Config;
 
 /// <summary>The Shadowsocks ciphers with which Xray serves many users on one port, each with a UUID as the password.</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Xray.Links;

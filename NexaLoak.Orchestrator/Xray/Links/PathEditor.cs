@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;

@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;

@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Xray.Config;
 using NUnit.Framework;

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Server;
+using NexaLoak.Tests.Orchestrator.Users;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Xray;

@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Xray.Config;

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Xray.Server;
 using NUnit.Framework;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Compatibility.Panels;

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;

@@ -1,11 +1,9 @@
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn;
-using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Geo;

@@ -1,6 +1,4 @@
 using System.ComponentModel;
-using System.Globalization;
-using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Traffic;
