@@ -108,7 +108,7 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
     // One customer of each inbound comes first, so that the limit leaves out no inbound.
     private static PanelUser[] Choose(PanelSnapshot snapshot, long nowUnixMs)
     {
-        HashSet<string?> uncovered = [.. snapshot.Setup.UserInbounds.Select(inbound => inbound.Tag)];
+        HashSet<string> uncovered = [.. snapshot.Setup.UserInbounds.Select(inbound => inbound.Tag)];
         PanelUser[] kinds =
         [
             .. snapshot

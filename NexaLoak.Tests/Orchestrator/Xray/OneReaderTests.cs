@@ -26,6 +26,7 @@ public sealed partial class OneReaderTests
         "MarzbanInbound",
         "MarzbanRequests",
         "PanelLinks",
+        "PasarGuardAccess",
         "XuiFile",
         "XuiInbounds",
         "XuiSetup",

@@ -1,6 +1,8 @@
 using System.Runtime.Versioning;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Presets;
@@ -173,6 +175,12 @@ public sealed partial class SpellingTests
             RealityOptions.From(JsonNode.Parse(Spell(("xhttp", $"'network': '{name}', '{name}Settings'")))!.AsObject(), () => "").Path,
             Is.EqualTo("/x")
         );
+
+    [TestCase("'network': 'ws', 'Network': 'RAW', 'security': 'tls'", true)]
+    [TestCase("'network': 'ws', 'method': 'raw', 'security': 'reality'", true)]
+    [TestCase("'security': 'tls', 'rawSettings': { 'header': { 'type': 'http' } }", false)]
+    public void The_import_reads_a_panels_stream_as_Xray_does(string fields, bool carriesVision) =>
+        Assert.That(PanelInbound.CarriesVision(JsonElement.Parse($"{{ {fields} }}".Replace('\'', '"'))), Is.EqualTo(carriesVision));
 
     private static string OnLoopback(string listen, string host) =>
         Spell(("loopback", $"'{listen}'"), ("dest", $"'{host}:8080'"), ("target", $"'target': '{host}:8082'"));

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
@@ -34,6 +36,23 @@ internal static partial class PanelFields
     /// <summary>The items of an array.</summary>
     public static JsonElement[] List(this JsonElement record, string name) =>
         record.Field(name) is { ValueKind: JsonValueKind.Array } list ? [.. list.EnumerateArray()] : [];
+
+    /// <summary>A part of an engine's config. As in Xray, keys ignore case, and the last of equal ones counts.</summary>
+    public static JsonObject ToConfig(this JsonElement part)
+    {
+        var fields = new JsonObject(OperatorDocument.Keys);
+        foreach (JsonProperty field in part.ValueKind is JsonValueKind.Object ? part.EnumerateObject().ToArray() : [])
+        {
+            fields[field.Name] = field.Value.ValueKind switch
+            {
+                JsonValueKind.Object => field.Value.ToConfig(),
+                JsonValueKind.Array => JsonArray.Create(field.Value),
+                _ => JsonValue.Create(field.Value),
+            };
+        }
+
+        return fields;
+    }
 
     /// <summary>Any value as text, exactly as it is.</summary>
     public static string Exact(this JsonElement record, string name) => record.Field(name).ToString();

@@ -27,8 +27,7 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
 
     /// <summary>Whether an inbound with these <c>streamSettings</c> can carry Vision. Missing settings allow it.</summary>
     public static bool CarriesVision(JsonElement stream) =>
-        stream.ValueKind != JsonValueKind.Object
-        || (new Inbound(new JsonObject { ["streamSettings"] = JsonObject.Create(stream, OperatorDocument.Keys) }).CanCarryVision);
+        stream.ValueKind != JsonValueKind.Object || new Inbound(new JsonObject { ["streamSettings"] = stream.ToConfig() }).CanCarryVision;
 
     /// <summary>Gives a user the access that the panel grants.</summary>
     /// <param name="user">The user.</param>
@@ -63,7 +62,7 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
             .Select(inbound => inbound.Cipher);
         user.Record.LinkSettings = new LinkSettings(
             Choose(user, "flow", flows, ToFlow),
-            Choose(user, "cipher", ciphers, cipher => ShadowsocksCiphers.NameOf(cipher))
+            Choose(user, "cipher", ciphers, ShadowsocksCiphers.NameOf)
         ).Text;
     }
 

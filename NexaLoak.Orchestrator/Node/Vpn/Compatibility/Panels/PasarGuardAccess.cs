@@ -69,8 +69,7 @@ internal sealed class PasarGuardAccess(PanelDatabase database)
             }
 
             string[] excluded = core.Exact("exclude_inbound_tags").Split(',', StringSplitOptions.RemoveEmptyEntries);
-            IEnumerable<Inbound> all =
-                config.ValueKind is JsonValueKind.Object ? JsonObject.Create(config, OperatorDocument.Keys)!.Inbounds : [];
+            IEnumerable<Inbound> all = config.List("inbounds").Select(inbound => new Inbound(inbound.ToConfig()));
             foreach (Inbound inbound in all.Where(inbound => !excluded.Contains(inbound.Tag)))
             {
                 JsonObject settings = inbound.Settings;
