@@ -25,18 +25,18 @@ public sealed class GroupsInOneProcessTests
         GroupProcess[] processes =
             [.. _ids.Select(id => new GroupProcess(id, 100, new ClusterConfiguration(_ids), network.CreateTransport(id), scheduler))];
         GroupProcess.StartAll(processes);
-        for (int tick = 0; tick < 50; tick++)
-        {
-            scheduler.Advance(GroupProcess.Tick);
-        }
+        await scheduler.AdvanceUntilAsync(GroupProcess.Tick, () => CountLeaders().Sum() == 100, "every group has a leader");
 
-        int[] led = [.. processes.Select(static process => process.Nodes.Count(static node => node.Status.Role == Role.Leader))];
+        int[] led = CountLeaders();
         Task stopping = StopAll(processes);
         await scheduler.AdvanceUntilAsync(GroupProcess.Tick, () => stopping.IsCompleted, "the nodes stop");
         await stopping;
 
         Assert.That(led.Sum(), Is.EqualTo(100));
         Assert.That(led, Is.All.LessThan(50));
+
+        int[] CountLeaders() =>
+            [.. processes.Select(static process => process.Nodes.Count(static node => node.Status.Role == Role.Leader))];
     }
 
     [Test]
