@@ -12,10 +12,11 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             + "and state, and let it rejoin.";
 
     private const string NoMajorityRemedy
-        = "If no majority of the voters is intact, run QuorumRecovery (with groups, GroupRecovery) on an intact node, or restore a backup.";
+        = $"If no majority of the voters is intact, restore a backup, or recover an intact node. {Recovery.QuorumRecovery.HowTo}";
 
     private const string WitnessAdvice
-        = " A voter that is behind a witness cannot lead. Start the last leader; if its data is lost, run QuorumRecovery on another voter.";
+        = " A voter that is behind a witness cannot lead. Start the last leader; if its data is lost, recover another voter. "
+            + Recovery.QuorumRecovery.HowTo;
 
     /// <summary>Derives a node's health from its status alone. Thread-safe.</summary>
     /// <param name="status">The node's status.</param>
@@ -45,7 +46,7 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { Leader.IsNone: true, Configuration.IsJoint: true } when !(status.SinceLeaderContact <= limits.MaxLeaderSilence) => new(
                 RaftHealthState.Unhealthy,
                 $"There is no leader, and the membership change {status.Configuration} needs a majority of both sets of voters. "
-                    + "Start the missing nodes. If they lost their data, undo the change with QuorumRecovery."),
+                    + $"Start the missing nodes. If they lost their data, recover an intact node. {Recovery.QuorumRecovery.HowTo}"),
             { Leader.IsNone: true, RejoiningMembers.Count: > 0 } => new(
                 RaftHealthState.Unhealthy,
                 $"There is no leader, and members lost data: {string.Join(", ", status.RejoiningMembers)}. {NoMajorityRemedy}{witness}"),

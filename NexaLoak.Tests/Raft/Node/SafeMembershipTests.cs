@@ -134,7 +134,7 @@ internal sealed class SafeMembershipTests
         wiped.Start();
         Assert.Throws<OutcomeUnknownException>(() => cluster.Await(change));
         cluster.Pass(seconds: 20);
-        Assert.That(RaftHealth.Evaluate(leader.Node.Status).Reason, Does.Contain("undo the change with QuorumRecovery"));
+        Assert.That(RaftHealth.Evaluate(leader.Node.Status).Reason, Does.Contain("If they lost their data, recover an intact node"));
 
         cluster.Hosts.ForEach(host => host.Crash());
         wiped.Wipe();

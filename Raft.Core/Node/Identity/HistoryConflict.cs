@@ -37,14 +37,14 @@ internal readonly record struct HistoryConflict(NodeId Peer, ClusterIdentity The
             {
                 return "Unless that node is back on an older data directory, it lost its data and bootstrapped a new cluster. "
                     + "This node has the original data: keep it. That node may have acknowledged commands since, so copy both data "
-                    + $"directories. Then start that node {Rejoin}. If most voters lost their data, stop them and run QuorumRecovery "
-                    + "(with groups, GroupRecovery) on this node.";
+                    + $"directories. Then start that node {Rejoin}. If most voters lost their data, recover this node first. "
+                    + Recovery.QuorumRecovery.HowTo;
             }
 
             return (IsSuperseded ? "This node serves nothing while that node leads. " : "")
                 + "Each may hold commands that the other lacks, so copy both data directories and decide which history to keep. "
-                + $"Start the nodes of the other history {Rejoin}. If they are most of the voters, first stop all nodes and run "
-                + "QuorumRecovery (with groups, GroupRecovery) on a node that you keep.";
+                + $"Start the nodes of the other history {Rejoin}. If they are most of the voters, first recover a node that you keep. "
+                + Recovery.QuorumRecovery.HowTo;
         }
     }
 }

@@ -34,6 +34,10 @@ public static class QuorumRecovery
     /// </summary>
     public const ulong TermGap = 1_000_000;
 
+    /// <summary>Ends every message that advises a recovery.</summary>
+    internal const string HowTo =
+        "To recover a node, stop all nodes and start it with Raft:Inspect=true, which prints the command. In code, run QuorumRecovery.";
+
     /// <summary>Returns what <see cref="RecoverAsync"/> would do. Changes nothing, and does not start the storage.</summary>
     /// <inheritdoc cref="RecoverAsync"/>
     public static QuorumRecoveryPlan Plan(IRaftStorage storage, NodeId survivor, ClusterConfiguration configuration, bool allowOthers = false)

@@ -42,7 +42,7 @@ internal sealed class StatusReader(
             UptimeSeconds = Math.Round(time.GetElapsedTime(_started).TotalSeconds, 1),
             Role = node.IsExit ? "exit" : Word(status.Role),
             Ready = status.IsReady,
-            Trouble = Joined(RaftHealth.Evaluate(status with { Peers = [] }).Reason, disk.Trouble, DnsTrouble()).NullIfEmpty(),
+            Trouble = Joined(RaftAdvice.Of(RaftHealth.Evaluate(status with { Peers = [] })), disk.Trouble, DnsTrouble()).NullIfEmpty(),
             Term = status.Term,
             Leader = NameOf(status.Leader),
             LastIndex = status.LastIndex,
@@ -255,7 +255,7 @@ internal sealed class StatusReader(
         bool onlyWaits = health.State == RaftHealthState.Degraded && (status.Leader.IsNone || !status.IsReady)
             && status is { IsStorageStalled: false, IsStateMachineStalled: false, IsStateDisputed: false, IdentityConflict: null }
             && status.SnapshotFailures == 0 && status.AppliedIndex >= status.CommitIndex;
-        return Joined(onlyWaits ? null : health.Reason, disk.Trouble, DnsTrouble(), vpn.Report.HostError);
+        return Joined(onlyWaits ? null : RaftAdvice.Of(health), disk.Trouble, DnsTrouble(), vpn.Report.HostError);
     }
 
     // When the leader fails too, the domain's own status reports it.
