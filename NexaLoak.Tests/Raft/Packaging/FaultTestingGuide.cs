@@ -10,7 +10,7 @@ internal sealed class FaultTestingGuide
     private const string Append = "await office.Commands.ProposeAsync(client, new(request.Key, request.Value))";
     private const string FreeSeat = "Enumerable.Range(1, sold.Length + 1).Except(sold.Select(ticket => ticket.Seat)).First()";
 
-    private static readonly string Page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "raft", "fault-testing.md"));
+    private static readonly string Page = Read("service.md") + Read("fault-testing.md");
 
     private readonly Dictionary<string, string> _files = new()
     {
@@ -46,6 +46,9 @@ internal sealed class FaultTestingGuide
     /// <summary>The lines that the guide adds for the check of linearizability.</summary>
     public static int AddedLines => Blocks("diff")[1].Split('\n').Count(static line => line.StartsWith('+'));
 
+    /// <summary>The statements that simulate the state machine.</summary>
+    public static string Simulation => Blocks("csharp")[2];
+
     public string StateMachine => _files["BoxOffice.cs"];
 
     public void WriteSources(string directory)
@@ -66,6 +69,8 @@ internal sealed class FaultTestingGuide
         Assert.That(ended.ExitCode, Is.EqualTo(exitCode), ended.AllText);
         return JsonElement.Parse(ended.Text);
     }
+
+    private static string Read(string page) => File.ReadAllText(Path.Combine(Repository.Root, "docs", "raft", page));
 
     private static string[] Blocks(string language) =>
         [.. Page.Split($"```{language}\n")[1..].Select(static block => block.Split("\n```")[0])];

@@ -24,8 +24,7 @@ internal static partial class SimulationScenario
 
         try
         {
-            var orders = new BoxOffice().Commands;
-            new ClusterSimulation<BoxOffice>(_ => new(), r => orders.Encode(new("a", r.Next(9), r.Next(2) == 0)), _ => "").Run();
+            GUIDE
         }
         catch (SimulationFailedException failure)
         {
@@ -56,11 +55,16 @@ internal static partial class SimulationScenario
         string page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "raft", "testing.md"));
         string[] examples = [.. Example().Matches(page).Select(static match => match.Groups["code"].Value)];
         string office = new FaultTestingGuide(FaultTestingGuide.Bug.SeatAfterTheLast).StateMachine;
-        Assert.That(office.Replace("\n    ", "\n", StringComparison.Ordinal), Does.Contain(examples[1]), "The rule is that of the guide.");
         File.WriteAllText(Path.Combine(directory, "BoxOffice.cs"), office);
         File.WriteAllLines(
             Path.Combine(directory, "Program.cs"),
-            ["using NexaLoak.Tests.Testing;", examples[0], PlantedBugs, .. examples[2..]]
+            [
+                "using System.Text.Json;",
+                "using NexaLoak.Tests.Testing;",
+                examples[0],
+                PlantedBugs.Replace("GUIDE", FaultTestingGuide.Simulation, StringComparison.Ordinal),
+                .. examples[1..],
+            ]
         );
     }
 

@@ -153,7 +153,7 @@ public sealed class CredentialRotationTests
         using var folder = new TemporaryFolder();
         string[] commands =
         [
-            .. File.ReadLines(Path.Combine(Repository.Root, "docs", "raft", "certificates.md"))
+            .. File.ReadLines(Path.Combine(Repository.Root, "docs", "raft", "production.md"))
                 .Where(static line => line.TrimStart().Split(' ')[0] is "openssl" or "printf"),
         ];
         Assert.That(commands, Has.Length.EqualTo(4));
