@@ -98,7 +98,8 @@ public sealed partial class Table<TKey, TValue> : IDictionary<TKey, TValue>, IDi
 
     void IDictionary.Clear() => throw Immutable();
 
-    private static NotSupportedException Immutable() => new("A table cannot be changed in place. Use the table that SetItem returns.");
+    /// <summary>It has the default message, like that of an immutable dictionary, because a failed command's reply contains it.</summary>
+    private static NotSupportedException Immutable() => new();
 
     private TableEntry<TKey, TValue> FindLoaded(TKey key)
     {

@@ -88,11 +88,11 @@ public sealed partial class Table<TKey, TValue> : IReadOnlyDictionary<TKey, TVal
     /// <summary>Returns a table without this key.</summary>
     public Table<TKey, TValue> Remove(TKey key) => Write(key, pair: null, mayReplace: true);
 
-    /// <summary>Returns a table without these keys. They may come from this table while it is enumerated.</summary>
+    /// <summary>Returns a table without these keys, ignoring <c>null</c>. They may come from this table while it is enumerated.</summary>
     public Table<TKey, TValue> RemoveRange(IEnumerable<TKey> keys)
     {
         ArgumentNullException.ThrowIfNull(keys);
-        return keys.Aggregate(this, static (table, key) => table.Remove(key));
+        return keys.Aggregate(this, static (table, key) => key is null ? table : table.Remove(key));
     }
 
     /// <summary>Returns <see cref="Empty"/>.</summary>
@@ -110,6 +110,9 @@ public sealed partial class Table<TKey, TValue> : IReadOnlyDictionary<TKey, TVal
 
     private static int HashOf(TKey key) =>
         key is null ? throw new ArgumentNullException(nameof(key)) : TableEntry<TKey, TValue>.HashOf(key);
+
+    private static KeyValuePair<TKey, TValue> RequireKey(KeyValuePair<TKey, TValue> pair) =>
+        pair.Key is null ? Reference.AddRange([pair]).Single() : pair;
 
     private static TableEntry<TKey, TValue> Find(TableVersion<TKey, TValue>? version, TKey key) =>
         version?.Find(key, HashOf(key)) ?? TableEntry<TKey, TValue>.Absent(key, HashOf(key));
@@ -149,13 +152,13 @@ public sealed partial class Table<TKey, TValue> : IReadOnlyDictionary<TKey, TVal
     {
         if (!IsEmpty)
         {
-            return pairs.Aggregate(this, (table, pair) => table.Write(pair.Key, pair, mayReplace));
+            return pairs.Aggregate(this, (table, pair) => table.Write(RequireKey(pair).Key, pair, mayReplace));
         }
 
         var store = new TableStore<TKey, TValue>(capacity: 0);
         foreach (KeyValuePair<TKey, TValue> pair in pairs)
         {
-            Fill(store, pair, mayReplace);
+            Fill(store, RequireKey(pair), mayReplace);
         }
 
         return store.Slots.Used == 0 ? this : new(store.Share());

@@ -29,6 +29,12 @@ internal sealed partial class TableTests
         Check(() => Prices.AddRange(null!), () => Reference.AddRange((IEnumerable<KeyValuePair<string, decimal>>)null!));
         Check(() => Prices.SetItems(null!), () => Reference.SetItems(null!));
         Check(() => Prices.RemoveRange(null!), () => Reference.RemoveRange(null!));
+        Check(() => Prices.AddRange([new(null!, 1)]), () => Reference.AddRange([new(null!, 1)]));
+        Check(() => Prices.Clear().SetItems([new(null!, 1)]), () => Reference.Clear().SetItems([new(null!, 1)]));
+        Check(() => Prices.Add(null!, 1), () => Reference.Add(null!, 1));
+        Check(() => Prices.ContainsKey(null!), () => Reference.ContainsKey(null!));
+        Check(() => Prices.TryAdd("c", 1), () => Reference.TryAdd("c", 1));
+        Assert.That(Prices.RemoveRange([null!, "a"]), Is.EquivalentTo(Reference.RemoveRange([null!, "a"])));
 
         static void Check(Func<object> table, Func<object> dictionary)
         {
