@@ -43,6 +43,11 @@ internal sealed partial class AsyncStateMachineHost(
             await machine.ApplyAsync(batch, cancellationToken).ConfigureAwait(false);
             batch.Complete();
         }
+        catch (Exception error) when (StateMachineHost.IsOutOfMemory(error))
+        {
+            StateMachineHost.LogOutOfMemory(_logger, first);
+            throw;
+        }
         catch (Exception error) when (!IsStop(error, cancellationToken))
         {
             LogBatchFailed(first, last, error.Message);
@@ -94,6 +99,11 @@ internal sealed partial class AsyncStateMachineHost(
             AppliedPosition position = PositionCodec.Encode(snapshot.Id, storage.StorageId);
             await machine.RestoreAsync(input, position, cancellationToken).ConfigureAwait(false);
             input.ReadRest();
+        }
+        catch (Exception error) when (StateMachineHost.IsOutOfMemory(error))
+        {
+            StateMachineHost.LogOutOfMemory(_logger, snapshot.Id.Index);
+            throw;
         }
         catch (Exception error) when (!IsStop(error, cancellationToken))
         {

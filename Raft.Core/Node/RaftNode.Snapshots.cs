@@ -83,7 +83,8 @@ public sealed partial class RaftNode
         if (error is OutOfMemoryException and not InsufficientMemoryException)
         {
             error = new InsufficientMemoryException(
-                "The node ran out of memory while it took a snapshot. Raise its memory limit to three times what its state takes.", error);
+                "The node ran out of memory while it took a snapshot. Raise its memory limit to three times what its state takes"
+                    + " plus 200 MiB.", error);
         }
 
         (_snapshotFailures, _snapshotFailure) = (_snapshotFailures + 1, error);

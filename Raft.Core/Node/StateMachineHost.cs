@@ -25,6 +25,11 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
         {
             return machine.Apply(entry);
         }
+        catch (Exception error) when (IsOutOfMemory(error))
+        {
+            LogOutOfMemory(_logger, entry.Index);
+            throw;
+        }
         catch (Exception error)
         {
             LogCommandFailed(entry.Index, entry.Term, error.Message);
@@ -71,12 +76,26 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
             restored.Restore(input);
             input.ReadRest();
         }
+        catch (Exception error) when (IsOutOfMemory(error))
+        {
+            LogOutOfMemory(_logger, snapshot.Id.Index);
+            throw;
+        }
         catch (Exception error)
         {
             LogRestoreFailed(_logger, snapshot.Id.Index, snapshot.Id.Term, snapshot.Size, error.Message);
             throw;
         }
     }
+
+    internal static bool IsOutOfMemory(Exception? error) =>
+        error is OutOfMemoryException || (error is not null && IsOutOfMemory(error.InnerException));
+
+    [LoggerMessage(
+        Level = LogLevel.Critical,
+        Message = "The state machine ran out of memory at index {Index}. The node stops, and has lost no data. Raise its memory limit to"
+            + " three times what its state takes plus 200 MiB, and restart it. The other nodes need the same limit")]
+    internal static partial void LogOutOfMemory(ILogger logger, ulong index);
 
     [LoggerMessage(
         Level = LogLevel.Critical,
