@@ -59,8 +59,8 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                 => new(RaftHealthState.Unhealthy, $"The node has not heard from a leader for {age.TotalSeconds:F1} s.{witness}"),
             { IsStateDisputed: true } => new(
                 RaftHealthState.Degraded,
-                "The replicas' states differ, and no checksum has a majority. Find the cause, transfer leadership to the replica that you "
-                    + "trust, and rebuild the others one at a time."),
+                "The replicas' states differ, and no checksum has a majority. Fix the cause, take a backup from the replica that you "
+                    + "trust, and restore it on all nodes."),
             { DivergedMembers: [var member, ..] } => new(
                 RaftHealthState.Degraded,
                 $"The state of node {member} differs from the majority's; its log says how. If it was just updated, roll it back. "

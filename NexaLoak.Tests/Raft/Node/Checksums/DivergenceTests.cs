@@ -132,6 +132,23 @@ internal sealed class DivergenceTests
     }
 
     [Test]
+    public void The_backup_of_a_disputed_replica_has_its_own_state([Values] Kind kind)
+    {
+        using DurableCluster cluster = Disputed(kind, isWiped: false, corruptsLeader: true, out DurableHost sound, out _);
+        RequireDispute(cluster);
+
+        Assert.That(BackUp(cluster.Leader), Does.Contain("corrupt"));
+        Assert.That(BackUp(sound), Does.Contain(sound.Lines[^1]).And.Not.Contain("corrupt"));
+
+        string BackUp(DurableHost host)
+        {
+            using var file = new MemoryStream();
+            cluster.Await(host.Node.BackupAsync(file));
+            return System.Text.Encoding.Latin1.GetString(file.ToArray());
+        }
+    }
+
+    [Test]
     public void A_copy_of_a_disputed_state_decides_nothing([Values] Kind kind, [Values] bool isWiped)
     {
         using DurableCluster cluster = Disputed(kind, isWiped, corruptsLeader: true, out DurableHost sound, out DurableHost copy);
