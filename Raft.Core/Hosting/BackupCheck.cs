@@ -20,6 +20,9 @@ namespace Raft.Core.Hosting;
 /// </summary>
 public static class BackupCheck
 {
+    /// <summary>A state's memory is rounded up to this, because the heap also gains the serializer's metadata and buffers.</summary>
+    private const int MemoryStepMiB = 10;
+
     /// <summary>Restores a file from <see cref="RaftNode.BackupAsync"/>, and returns a report of what it holds.</summary>
     /// <param name="file">The file's path.</param>
     /// <param name="stateMachine">An empty synchronous or asynchronous state machine, with sessions if the cluster has them.</param>
@@ -133,7 +136,9 @@ public static class BackupCheck
         }
 
         TypedChecksums? typed = IStateMachineWrapper.Find<IImmutableState>(machine)?.CreateChecksums();
+        long heapBefore = GC.GetTotalMemory(forceFullCollection: true);
         await FillAsync(storage, snapshot, machine).ConfigureAwait(false);
+        long stateBytes = GC.GetTotalMemory(forceFullCollection: true) - heapBefore;
         if (typed is not null && SnapshotDoubt.Find(snapshot, storage, typed, earlier: null, versions.HasSessions) is { } doubt)
         {
             throw new InvalidDataException($"This program would drop its data in {doubt.Members}. Use the version that wrote it.");
@@ -145,12 +150,19 @@ public static class BackupCheck
             $"size: {snapshot.Size} bytes",
             $"version: {version}",
         ];
+        if (machine is not IDurableStateMachine)
+        {
+            lines.Add($"memory: up to {(Math.Max(0, stateBytes >> 20) / MemoryStepMiB + 1) * MemoryStepMiB} MiB");
+        }
+
         if (IStateMachineWrapper.Find<IStateChecksum>(machine) is { } state)
         {
             versions.Machine?.UseVersion(version);
             lines.Add($"checksum: {await state.ComputeChecksumAsync(CancellationToken.None).ConfigureAwait(false):x16}");
         }
 
+        // The stored snapshot was on the heap in the first measurement, so it must be there in the second.
+        GC.KeepAlive(storage);
         return [.. lines, .. typed?.Summarize() ?? []];
     }
 

@@ -29,6 +29,21 @@ internal sealed class BackupCommandTests
     }
 
     [Test]
+    public async Task The_report_has_the_memory_of_the_state()
+    {
+        using var nodes = new SampleNodes("KeyValue", 1);
+        nodes.Start(1);
+        for (int key = 0; key < 1500; key++)
+        {
+            await nodes.CallAsync(1, "PUT", $"kv/{key}?value={new string('x', 8000)}");
+        }
+
+        // 12 million characters take 23 MiB.
+        string report = (await nodes.RunAloneAsync("KeyValue", $"--Raft:VerifyBackup={await nodes.BackUpAsync(1)}")).Require();
+        Assert.That(report, Does.Contain("memory: up to 30 MiB"));
+    }
+
+    [Test]
     public async Task A_durable_state_is_never_replaced()
     {
         using var nodes = new SampleNodes("SqliteJournal", 1);
