@@ -10,7 +10,8 @@ namespace NexaLoak.Tests.Released;
 [Platform("Linux")]
 [Long]
 [TestFixture(ReleasedVersions.Last)]
-[TestFixture("a53b0f0")]
+[TestFixture("38d953e")]
+[TestFixture("a53b0f0", Category = FaultCampaignAttribute.Category)]
 [TestFixture("e240c47", Category = FaultCampaignAttribute.Category)]
 [TestFixture("a0c6518", Category = FaultCampaignAttribute.Category)]
 internal sealed class MixedFleetTests(string version) : SandboxedFleetTests(version)

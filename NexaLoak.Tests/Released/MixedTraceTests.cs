@@ -11,8 +11,13 @@ namespace NexaLoak.Tests.Released;
 internal sealed class MixedTraceTests
 {
     [TestCase(ReleasedVersions.Last)]
-    [TestCase("a53b0f0")]
+    [TestCase("38d953e")]
     public Task Commands_are_applied_and_answered_in_both_directions(string version) => RunAsync(version, answers: true, traces: true);
+
+    [Test]
+    [FaultCampaign]
+    public Task Commands_are_applied_and_answered_in_both_directions_with_the_fourth_release() =>
+        RunAsync("a53b0f0", answers: true, traces: true);
 
     [Test]
     [FaultCampaign]

@@ -9,6 +9,7 @@ namespace NexaLoak.Tests.Released;
 [TestFixture("a0c6518")]
 [TestFixture("e240c47")]
 [TestFixture("a53b0f0")]
+[TestFixture("38d953e")]
 [TestFixture(ReleasedVersions.Last)]
 internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests(version)
 {

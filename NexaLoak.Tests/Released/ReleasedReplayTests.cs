@@ -20,7 +20,7 @@ public sealed class ReleasedReplayTests
 
     [Test]
     public async Task A_snapshot_and_the_log_behind_it_yield_the_same_state(
-        [Values(Version, "e240c47", "a53b0f0", ReleasedVersions.Last)] string version,
+        [Values(Version, "e240c47", "a53b0f0", "38d953e", ReleasedVersions.Last)] string version,
         [Values("n1", "n2", "n3")] string node
     )
     {
@@ -36,7 +36,9 @@ public sealed class ReleasedReplayTests
     }
 
     [Test]
-    public async Task The_backup_holds_the_same_state([Values(Version, "e240c47", "a53b0f0", ReleasedVersions.Last)] string version)
+    public async Task The_backup_holds_the_same_state(
+        [Values(Version, "e240c47", "a53b0f0", "38d953e", ReleasedVersions.Last)] string version
+    )
     {
         using var fleet = new ReleasedFleet(version);
         var backup = OpenedBackup.Read(fleet.PathOf("fleet.backup"), RecoveryFile.Read(fleet.PathOf("backup.key")), "--key");

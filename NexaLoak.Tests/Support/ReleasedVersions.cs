@@ -5,7 +5,7 @@ namespace NexaLoak.Tests.Support;
 /// <summary>The versions that people use, and what is kept of them in this folder.</summary>
 internal static class ReleasedVersions
 {
-    public const string Last = "38d953e";
+    public const string Last = "da78977";
 
     public static string Root => Path.Combine(Repository.Root, "NexaLoak.Tests", "Released");
 
