@@ -47,6 +47,11 @@ internal sealed class NodeSimulationTests
     public void A_call_that_waits_for_a_comparison_times_out([Values(32_001_012, 911_370)] int seed) =>
         Assert.That(new NodeRun((ulong)seed, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
+    [Test]
+    [Long]
+    public void A_node_that_learns_of_its_removal_during_a_later_change_hands_over_its_groups() =>
+        Assert.That(new NodeRun(90_778_543, NodeMutant.None).Run(Duration).Failure, Is.Null);
+
     private static IEnumerable<int> ReplayedSeeds => Enumerable.Range(0, SeedCount.Of(4));
 
     [TestCaseSource(nameof(ReplayedSeeds))]

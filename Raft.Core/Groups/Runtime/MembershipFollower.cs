@@ -104,7 +104,8 @@ internal sealed class MembershipFollower(GroupEnvironment shared, GroupSuperviso
             return;
         }
 
-        bool isSettled = !cluster.Configuration.IsJoint && (cluster.IsRemoved || cluster.ConfigurationIndex <= cluster.CommitIndex);
+        // The notice of a removal can carry a joint configuration, whose end the removed node never sees.
+        bool isSettled = cluster.IsRemoved || (!cluster.Configuration.IsJoint && cluster.ConfigurationIndex <= cluster.CommitIndex);
         if (isSettled && GroupMembers.Difference(before.Configuration, cluster.Configuration) is { Operations.Count: > 0 } change)
         {
             await group.ChangeMembershipAsync(change, before.ConfigurationIndex, cancellationToken).ConfigureAwait(false);
