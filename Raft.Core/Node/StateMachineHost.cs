@@ -94,7 +94,8 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "The state machine ran out of memory at index {Index}. The node stops, and has lost no data. Raise its memory limit to"
-            + " three times what its state takes plus 200 MiB, and restart it. The other nodes need the same limit")]
+            + " three times what its state takes plus 200 MiB, and restart it. The other nodes need the same limit."
+            + " Raft:VerifyBackup measures the state in a backup")]
     internal static partial void LogOutOfMemory(ILogger logger, ulong index);
 
     [LoggerMessage(

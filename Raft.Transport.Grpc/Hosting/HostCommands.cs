@@ -19,6 +19,13 @@ namespace Raft.Transport.Grpc.Hosting;
 /// <param name="section">The section's path, which prefixes the keys in messages.</param>
 internal sealed partial class HostCommands(IServiceProvider services, string section)
 {
+    private static readonly (string Name, string Value)[] Usages =
+    [
+        (nameof(RaftHostOptions.VerifyBackup), "FILE"),
+        (nameof(RaftHostOptions.Inspect), "true"),
+        (nameof(RaftHostOptions.Recover), "VALUE with the value that Inspect prints"),
+    ];
+
     private readonly Lock _lock = new();
     private ExceptionDispatchInfo? _end;
     private bool _isRunning;
@@ -51,8 +58,14 @@ internal sealed partial class HostCommands(IServiceProvider services, string sec
             }
 
             RaftHostOptions options = services.GetRequiredService<IOptions<RaftHostOptions>>().Value;
-            if (_mayStart || options is { VerifyBackup: null or "", Inspect: false, Recover: null or "" })
+            if (_mayStart)
             {
+                return;
+            }
+
+            if (options is { VerifyBackup: null or "", Inspect: false, Recover: null or "" })
+            {
+                RefuseCommandWithoutValue();
                 return;
             }
 
@@ -71,6 +84,26 @@ internal sealed partial class HostCommands(IServiceProvider services, string sec
             finally
             {
                 _isRunning = false;
+            }
+        }
+    }
+
+    /// <summary>Configuration drops a last argument that has no value, and an empty value means no command.</summary>
+    private void RefuseCommandWithoutValue()
+    {
+        string[] arguments = [.. Environment.GetCommandLineArgs().Select(static argument => argument.TrimStart('-', '/'))];
+        foreach ((string name, string value) in Usages)
+        {
+            string key = $"{section}:{name}";
+            bool isEmpty = arguments.Contains($"{key}=", StringComparer.OrdinalIgnoreCase);
+            int position = Array.FindIndex(arguments, argument => argument.Equals(key, StringComparison.OrdinalIgnoreCase));
+            if (isEmpty || (position >= 0 && string.IsNullOrEmpty(arguments.ElementAtOrDefault(position + 1))))
+            {
+                var refusal = new InvalidOperationException(
+                    $"--{key} has no value. Write --{key}={value}, or remove it to start the node."
+                );
+                StartRefusals.Note(refusal);
+                throw refusal;
             }
         }
     }
@@ -119,6 +152,13 @@ internal sealed partial class HostCommands(IServiceProvider services, string sec
         catch (InvalidDataException error)
         {
             throw new InvalidDataException($"{file} can't be restored. {error.Message}", error);
+        }
+        catch (OutOfMemoryException error)
+        {
+            throw new InvalidOperationException(
+                $"There is not enough memory to verify {file}, which may well be intact. Raise the memory limit, or use another machine.",
+                error
+            );
         }
     }
 

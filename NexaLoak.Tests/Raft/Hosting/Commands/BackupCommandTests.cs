@@ -39,8 +39,19 @@ internal sealed class BackupCommandTests
         }
 
         // 12 million characters take 23 MiB.
-        string report = (await nodes.RunAloneAsync("KeyValue", $"--Raft:VerifyBackup={await nodes.BackUpAsync(1)}")).Require();
-        Assert.That(report, Does.Contain("memory: up to 30 MiB"));
+        string verify = $"--Raft:VerifyBackup={await nodes.BackUpAsync(1)}";
+        Assert.That((await nodes.RunAloneAsync("KeyValue", verify)).Require(), Does.Contain("memory: up to 30 MiB"));
+        AssertRefused(await nodes.RunWithHeapLimitAsync("KeyValue", 32 << 20, verify), "not enough memory to verify");
+    }
+
+    [TestCase("--Raft:Inspect")]
+    [TestCase("--raft:verifybackup=")]
+    [TestCase("--Raft:VerifyBackup", "")]
+    [TestCase("--Raft:Recover=")]
+    public async Task A_command_without_a_value_starts_no_node(params string[] arguments)
+    {
+        using var nodes = new SampleNodes("KeyValue", 1);
+        AssertRefused(await nodes.RunAsync(1, arguments), "has no value");
     }
 
     [Test]

@@ -30,6 +30,9 @@ internal sealed partial class SampleNodes(string sample, int size) : IDisposable
     /// <summary>Runs a sample without the settings of a node.</summary>
     public Task<ProgramResult> RunAloneAsync(string program, params string[] settings) => RunAsync([.. Program(program), .. settings]);
 
+    public Task<ProgramResult> RunWithHeapLimitAsync(string program, int bytes, string setting) =>
+        RunAsync([.. Program(program, $"DOTNET_GCHeapHardLimit={bytes:x}"), setting]);
+
     public string PathOf(string name) => Path.Combine(_root.Path, name);
 
     public string OutputOf(int node) => _running[node].Text;
@@ -93,10 +96,11 @@ internal sealed partial class SampleNodes(string sample, int size) : IDisposable
 
     private static Task<ProgramResult> RunAsync(string[] command) => ProgramRun.RunCommandAsync(command);
 
-    private string[] Program(string name) =>
+    private string[] Program(string name, params string[] variables) =>
         [
             "-C",
             _root.Path,
+            .. variables,
             "dotnet",
             Path.Combine(Repository.Root, "docs", "samples", name, "bin", Repository.Configuration, "net10.0", $"{name}.dll"),
         ];
