@@ -18,8 +18,9 @@ internal static class LostDataRule
 
     public const string Explanation =
         "This cluster was bootstrapped on empty nodes, although another node has an older history. This node therefore serves nothing, "
-        + "also after a restart. Each history may hold commands that the other lacks, so stop all nodes and copy their data directories. "
-        + "Then recover one node of the history that you keep, and add the others with empty data directories. "
+        + "also after a restart. Each history may hold commands that the other lacks, so copy a data directory before you empty it. "
+        + "Unless the history that you keep still serves, stop all nodes and recover one node that has it. "
+        + "Then let the nodes of the other history join with empty data directories. "
         + Recovery.QuorumRecovery.HowTo;
 
     public static bool Applies(RaftCore core, OwnIdentity own, in Message message, PeerIdentity peer)
