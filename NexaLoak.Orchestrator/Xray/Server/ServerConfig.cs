@@ -62,7 +62,7 @@ internal sealed record ServerConfig(
     {
         AdaptListeners(root);
         SiteRoute route = RouteToSite(root);
-        string[] beforeSite = LacksSiteRoutes ? [] : [.. root.Inbounds.Where(SiteInbounds.FallsBack).Select(inbound => inbound.Tag)];
+        Inbound[] beforeSite = LacksSiteRoutes ? [] : [.. root.Inbounds.Where(SiteInbounds.FallsBack)];
         SiteMerger.Add(root, Sockets, Page, Certificates, Site);
         UserSeat.SetApart(root);
         string[] seats = [.. UserSeat.In(root).Select(seat => seat.Inbound).Distinct()];
@@ -98,7 +98,7 @@ internal sealed record ServerConfig(
         if (Sockets.Gate.Length > 0)
         {
             // The site outlives the node, so nothing of the node may stand in front of it.
-            GateFallback.Add(root, [.. seats.Except(beforeSite)], Sockets.Gate);
+            GateFallback.Add(root, [.. seats.Except(beforeSite.Select(inbound => inbound.Tag))], Sockets.Gate);
         }
 
         FleetOptions.Remove(root);
