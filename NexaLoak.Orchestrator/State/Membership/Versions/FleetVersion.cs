@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Fleet.Membership.Versions;
 internal static class FleetVersion
 {
     /// <summary>The version of this program. Raise it with the first change after a release that older servers must not see.</summary>
-    public const int Latest = 6;
+    public const int Latest = 7;
 
     private const int First = 6;
     private const uint KindsPerVersion = 100;
