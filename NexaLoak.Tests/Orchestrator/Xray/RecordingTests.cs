@@ -68,6 +68,25 @@ public sealed partial class RecordingTests
         Assert.That(upgraded.ToText(), Does.Contain("file engine.json a987353a2cb1af83"));
     }
 
+    // An inbound without a tag gets one while its engine's config is made.
+    [Test]
+    public void An_inbound_without_a_tag_falls_back_like_one_with_a_tag([Values("V2Ray", "Xray")] string engine)
+    {
+        JsonObject config = UserLists.Read(PresetTemplates.Tls([]));
+        string[] tagged = Fallbacks();
+        config.Inbounds.ToList().ForEach(inbound => inbound.Json.Remove("tag"));
+
+        Assert.That(Fallbacks(), Is.EqualTo(tagged).And.Some.Contains("site"));
+
+        string[] Fallbacks() =>
+            [
+                .. UserLists
+                    .Read(Recording.Of(config.ToJsonString(), Enum.Parse<EngineKind>(engine)).Files[0].Text)
+                    .Inbounds.SelectMany(inbound => inbound.Fallbacks)
+                    .Select(fallback => fallback.ToJsonString()),
+            ];
+    }
+
     [Test]
     public async Task A_replaced_panel([Values(PanelSearch.Xui, PanelSearch.Marzban)] string kind)
     {
