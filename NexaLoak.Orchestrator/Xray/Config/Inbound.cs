@@ -10,6 +10,9 @@ namespace NexaLoak.Orchestrator.Xray.Config;
 /// </summary>
 internal sealed partial record Inbound(JsonObject Json)
 {
+    /// <summary>Marks a reserve in an engine's config, which has no <c>nexaloak</c> options. Engines ignore it.</summary>
+    public const string ReserveMark = "nexaloakReserve";
+
     private const int MaxNameLength = 64;
 
     public string Tag => Json.Text("tag") ?? "";
@@ -58,7 +61,7 @@ internal sealed partial record Inbound(JsonObject Json)
     public IEnumerable<JsonObject> Seats => Settings.Objects("clients").Where(client => UserSeat.GroupOf(client) is not null);
 
     /// <summary>Whether apps are to use it only when the others fail.</summary>
-    public bool IsReserve => ClientPath.Of(this).All(path => path.IsReserve);
+    public bool IsReserve => Json.ContainsKey(ReserveMark) || ClientPath.Of(this).All(path => path.IsReserve);
 
     private JsonObject Root => Json.Root.AsObject();
 

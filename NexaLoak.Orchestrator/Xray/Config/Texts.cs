@@ -15,7 +15,8 @@ internal static class Texts
     public static JsonObject Section(this JsonObject fields, string key) => fields[key] as JsonObject ?? [];
 
     /// <summary>The objects in the array at a key.</summary>
-    public static IEnumerable<JsonObject> Objects(this JsonObject fields, string key) => (fields[key] as JsonArray ?? []).OfType<JsonObject>();
+    public static IEnumerable<JsonObject> Objects(this JsonObject fields, string key) =>
+        (fields[key] as JsonArray ?? []).OfType<JsonObject>();
 
     /// <summary>A list of texts, which may also be written as one text with commas; <c>null</c> when there is none.</summary>
     public static IReadOnlyList<string>? List(this JsonObject fields, string key) => fields[key] switch

@@ -62,7 +62,8 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
         .. from inbound in root.Inbounds
            from client in inbound.Settings.Objects(Seats)
            select new UserSeat(
-               inbound.Tag, inbound.Protocol, GroupOf(client) ?? "", Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client)
+               inbound.Tag, inbound.Protocol, GroupOf(client) ?? "",
+               Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client)
            {
                AllowsVision = inbound.AllowsVision,
                Cipher2022 = Shadowsocks2022.CipherOf(inbound),

@@ -19,9 +19,6 @@ internal static class CheckAccess
     private const string EchoTag = "nexaloak-echo";
     private const int UuidBytes = 16;
 
-    // The check knows only the engine's config, which has no "nexaloak" options. The engines ignore unknown keys.
-    private const string ReserveKey = "nexaloakReserve";
-
     private static readonly string[] CopiedKeys = ["flow", "level", "alterId", "method"];
 
     /// <summary>The name of the liveness inbound's abstract Unix socket, without the leading character.</summary>
@@ -53,7 +50,7 @@ internal static class CheckAccess
             AddUser(inbound, user);
             if (inbound.IsReserve)
             {
-                inbound.Json[ReserveKey] = true;
+                inbound.Json[Inbound.ReserveMark] = true;
             }
         }
 
@@ -80,9 +77,6 @@ internal static class CheckAccess
                 }
             );
     }
-
-    /// <summary>Whether an inbound of a merged configuration is a reserve.</summary>
-    public static bool IsReserve(Inbound inbound) => inbound.Json.ContainsKey(ReserveKey);
 
     /// <summary>The check user's entry in an inbound; <c>null</c> if it has none.</summary>
     public static JsonObject? Find(Inbound inbound, string user) =>

@@ -19,7 +19,7 @@ internal static class GateFallback
     public static void Add(JsonObject root, IReadOnlyCollection<string> inbounds, string socket)
     {
         // An old port of another panel may be an inbound of its own.
-        foreach (Inbound inbound in root.Inbounds.Where(inbound => inbounds.Contains(inbound.Tag) && inbound is { CanFallBack: true, IsTls: true }))
+        foreach (Inbound inbound in root.Inbounds.Where(one => inbounds.Contains(one.Tag) && one is { CanFallBack: true, IsTls: true }))
         {
             JsonArray fallbacks = inbound.Json.Part("settings").Items("fallbacks");
             JsonObject? own = SiteInbounds.FallbackFor(inbound, alpn: "");

@@ -35,13 +35,13 @@ internal static class InboundReader
         (List<CheckedInbound> inbounds, List<CheckResult> skipped) = ([], []);
 
         // Where every inbound is a reserve, none has another to fall back on.
-        bool hasPrimary = !all.All(CheckAccess.IsReserve);
+        bool hasPrimary = all.Any(inbound => !inbound.IsReserve);
         foreach (Inbound inbound in all.Take(MaxInbounds))
         {
             try
             {
                 CheckedInbound described = Describe(inbound, RouteTo(parser, inbound, user), isXray);
-                inbounds.Add(described with { IsReserve = hasPrimary && CheckAccess.IsReserve(inbound) });
+                inbounds.Add(described with { IsReserve = hasPrimary && inbound.IsReserve });
             }
             catch (Exception error) when (error is NotSupportedException or OperatorException)
             {
