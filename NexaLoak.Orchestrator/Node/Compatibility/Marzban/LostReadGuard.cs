@@ -23,7 +23,8 @@ internal sealed class LostReadGuard(IRaft raft, TimeProvider time, ILogger<LostR
     public override Placement Placement => Placement.Voters;
 
     /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.Continuous;
+    /// <remarks>Raft's events do not suffice: an only voter shows its leadership once the takeover fence opens, which sends none.</remarks>
+    protected override Trigger Trigger => Trigger.NowAndEvery(TimeSpan.FromSeconds(1));
 
     private long Now => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
@@ -49,15 +50,10 @@ internal sealed class LostReadGuard(IRaft raft, TimeProvider time, ILogger<LostR
     }
 
     /// <inheritdoc/>
-    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
         NoteLeader();
-        await foreach (var _ in raft.WatchAsync(cancellationToken))
-        {
-            NoteLeader();
-        }
-
-        Complete();
+        return Task.CompletedTask;
     }
 
     /// <returns>When this voter last saw the leadership change.</returns>
