@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Compatibility.Marzban;
 
@@ -41,6 +42,12 @@ internal sealed class MarzbanSubscriptions(
 
         JsonObject json = new MarzbanUserWriter(services, fleet).Write(user, now);
         Array.ForEach(PrivateFields, field => json.Remove(field));
+        if (HardwareIds.AreRequired(fleet, user))
+        {
+            // Only an app that takes a device slot may get the credentials.
+            (json["links"], json["proxies"]) = (new JsonArray(), new JsonObject());
+        }
+
         return json;
     }
 }

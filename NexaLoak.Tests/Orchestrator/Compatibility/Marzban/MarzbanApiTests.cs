@@ -180,6 +180,26 @@ public sealed class MarzbanApiTests
         Assert.That(answer?.Body, Is.EqualTo(info.Body));
     }
 
+    [TestCase("require", 1, false)]
+    [TestCase("require", 0, true)]
+    [TestCase("count", 1, true)]
+    public async Task The_info_has_no_credentials_where_a_hardware_ID_is_required(string mode, int devices, bool hasCredentials)
+    {
+        string name = $"{mode}{devices}";
+        await SendAsync("POST v2/users", $"{{'name':'{name}','maxDevices':{devices}}}");
+        Assert.That(
+            (await _fleet.Connect().V2Async("PUT", "device-policy", $$"""{ "hardwareIds": "{{mode}}" }""")).Status,
+            Is.EqualTo(200)
+        );
+        FleetUser user = _fleet.State.Users.Users[name];
+
+        ApiReply info = await SendAsync($"GET ../sub/{user.SubscriptionToken}/info", token: "");
+
+        Assert.That($"{info.Json["username"]}", Is.EqualTo(name));
+        Assert.That(info.Body.Contains(user.Id, StringComparison.Ordinal), Is.EqualTo(hasCredentials));
+        Assert.That($"{(await CallAsync($"GET user/{name}"))["links"]}", Does.Contain(user.Id), "the bot itself still gets them");
+    }
+
     [Test]
     public async Task Without_a_bot_a_subscription_token_reveals_no_name()
     {
