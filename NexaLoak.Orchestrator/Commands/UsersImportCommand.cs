@@ -20,7 +20,7 @@ internal static class UsersImportCommand
     };
     private static readonly Option<bool> DryRun = new("--dry-run")
     {
-        Description = "Change nothing, and show for each user what is kept and what is not.",
+        Description = "Change nothing, and show for each user what is read, what is kept and what is not.",
     };
     private static readonly Option<bool> Update = new("--update")
     {

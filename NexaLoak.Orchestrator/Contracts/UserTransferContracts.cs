@@ -26,6 +26,27 @@ internal sealed record ImportedUserResponse(
     [property: Description("The settings that are taken from the file.")] IReadOnlyList<string> Kept,
     [property: Description("What is not imported, and why.")] IReadOnlyList<string> Lost,
     [property: Description("What works differently than in the panel.")] IReadOnlyList<string> Notes
+)
+{
+    [
+        Description("The values in the user's row. Only in a dry run of a table."),
+        JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)
+    ]
+    public ImportedValues? Read { get; init; }
+}
+
+/// <summary>How a row of a table was understood. The fields mean the same as a user's.</summary>
+internal sealed record ImportedValues(
+    bool Enabled,
+    DateTimeOffset? ExpiresAt,
+    double? HoldSeconds,
+    ulong? QuotaBytes,
+    ulong UsedBytes,
+    uint? ResetDays,
+    uint? ResetDayOfMonth,
+    uint? MaxDevices,
+    IReadOnlyList<string> Groups,
+    string Note
 );
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -64,6 +64,67 @@ public sealed class SheetFileTests
     public void A_user_who_is_kept_out_stays_out(string heading, string cell, bool isOff) =>
         Assert.That(Read($"name,{heading}\nanna,{cell}")["anna"].Record.IsOff, Is.EqualTo(isOff));
 
+    [TestCase("expires,onHold", "30d,yes")]
+    [TestCase("expires,On hold", "30 days,TRUE")]
+    [TestCase("expires,on-hold", "1mo,1")]
+    [TestCase("expires,on_hold", "30d,✓")]
+    [TestCase("expires,hold", "30d,on hold")]
+    [TestCase("expires,onHold", "30d,30d")]
+    [TestCase("expires,onHold", ",30d")]
+    [TestCase("expires,onHoldDays", "never,30")]
+    [TestCase("days,prepaid", "30,y")]
+    [TestCase("expires,Start after first use", "30d,x")]
+    [TestCase("Срок,В ожидании", "30 дней,Да")]
+    [TestCase("expires,status", "30d,on_hold")]
+    [TestCase("expires,state", "30d,On Hold")]
+    [TestCase("expires,status", "30d,on-hold")]
+    [TestCase("expires,status", "30d,Prepaid")]
+    [TestCase("Срок,Статус", "30 дней,в ожидании")]
+    [TestCase("مدت,وضعیت", "۳۰ روز,در انتظار اتصال")]
+    [TestCase("到期,状态", "30天,待激活")]
+    [TestCase("expires,status,onHoldDays", "30d,on_hold,0")]
+    [TestCase("expires,status,created", "30d,on_hold,2020-01-01")]
+    [TestCase("expires,status,onHold", "30d,disabled,yes")]
+    [TestCase("expire,status,on_hold_expire_duration", "0,on_hold,2592000")]
+    [TestCase("expires", "30 days after first use")]
+    [TestCase("expires", "30d (on hold)")]
+    [TestCase("Срок", "30 дней с первого входа")]
+    public void A_prepaid_row_stays_prepaid(string headings, string cells)
+    {
+        var user = Read($"name,{headings}\nanna,{cells}")["anna"];
+
+        Assert.That(user.Error, Is.Null);
+        Assert.That((user.Record.HoldMs, user.Record.ExpiresUnixMs), Is.EqualTo((30 * TimeSpan.MillisecondsPerDay, 0L)));
+    }
+
+    [TestCase("onHold", "no")]
+    [TestCase("onHold", "FALSE")]
+    [TestCase("onHold", "0")]
+    [TestCase("onHold", "нет")]
+    [TestCase("onHold", "")]
+    [TestCase("onHoldDays", "0")]
+    [TestCase("status", "active")]
+    [TestCase("on_hold_expire_duration", "2592000")]
+    public void An_unmarked_row_runs(string heading, string cell)
+    {
+        var user = Read($"name,expires,{heading}\nanna,30d,{cell}")["anna"];
+
+        Assert.That(user.Error, Is.Null);
+        Assert.That((user.Record.HoldMs, user.Record.ExpiresUnixMs), Is.EqualTo((0L, UnixMs("2026-01-31"))));
+    }
+
+    [TestCase("2030-03-01,on_hold,", "column status: 'on_hold' needs a duration")]
+    [TestCase(",,yes", "column onhold: 'yes' needs a duration")]
+    [TestCase("30d,on_hold,no", "contradicts the column 'status'")]
+    [TestCase("30d,,60d", "has an expiry too")]
+    [TestCase("30d,,maybe", "neither yes, no nor a duration")]
+    public void A_hold_without_one_clear_duration_skips_its_user(string cells, string cause) =>
+        Assert.That(Read($"name,expires,status,onHold\nanna,{cells}")["anna"].Error, Does.Contain(cause));
+
+    [Test]
+    public void A_table_without_times_reports_the_lost_hold() =>
+        Assert.That(Read("name,status\nanna,on_hold")["anna"].Lost, Has.One.Contains("add a column 'expires'"));
+
     [Test]
     public void Unknown_columns_are_named() =>
         Assert.That(Open(Utf8("name,valid to\nanna,2030-03-01")).Warnings, Has.One.Contains("not read: valid to"));

@@ -321,7 +321,10 @@ export type FleetStatus = { cluster: string; health: "healthy" | "recovering" | 
     degradedControllers: ReadonlyArray<DegradedControllerState> };
 export type ImportCertificate = { names: ReadonlyArray<string>; expiresAt: string; inUse: boolean; changed: boolean };
 export type ImportedUser = { name: string; result: "added" | "updated" | "unchanged" | "removed" | "skipped"; kept: ReadonlyArray<string>;
-    lost: ReadonlyArray<string>; notes: ReadonlyArray<string> };
+    lost: ReadonlyArray<string>; notes: ReadonlyArray<string>; read: ImportedValues | null };
+export type ImportedValues = { enabled: boolean; expiresAt: string | null; holdSeconds: number | null; quotaBytes: number | null;
+    usedBytes: number; resetDays: number | null; resetDayOfMonth: number | null; maxDevices: number | null; groups: ReadonlyArray<string>;
+    note: string };
 export type InboundStatus = { name: string; protocol: string; port: string; transport: string | null; security: string | null;
     apps: ReadonlyArray<string>; workingServers: ReadonlyArray<string>; failingServers: ReadonlyArray<string>;
     paths: ReadonlyArray<ClientPathStatus> | null };

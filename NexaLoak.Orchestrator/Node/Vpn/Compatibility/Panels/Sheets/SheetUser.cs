@@ -12,15 +12,16 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels.Sheets;
 internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> columns, SheetValues values, long nowUnixMs)
 {
     private const int QuotedLength = 40;
-    private const string Yes = "true yes y 1 on истина да بله 是 wahr";
-    private const string No = "false no n 0 off ложь нет خیر 否 falsch";
+    private const string Yes = "true yes y 1 on истина да بله بلی آری 是 wahr";
+    private const string No = "false no n 0 off ложь нет خیر نه 否 falsch";
+    private const string Ticks = "x х + ✓ ✔ ☑ ✅";
 
     // The import's settings, and the columns that state them.
     private static readonly (string Setting, string[] Fields)[] Settings =
     [
         ("subscription URL", []),
         ("link settings", []),
-        ("expiry", ["expires", "onhold"]),
+        ("expiry", ["expires", "onhold", "holdseconds"]),
         ("disabled state", ["status", "disabled"]),
         ("quota", ["quota"]),
         ("reset schedule", ["reset"]),
@@ -121,14 +122,66 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
     private void ReadTimes(PanelUser user)
     {
         UserRecord record = user.Record;
-        TimeSpan? term = IsUnset("expires") ? null : TypedDuration.Read(Amount("expires"));
-        user.Row = new SheetRow(HasTerm: term is not null);
+        string? heldFor = HoldWords.Remove(Cell("expires"));
+        TimeSpan? term = IsUnset("expires") ? null : TypedDuration.Read(values.Amount(heldFor ?? Cell("expires"), columns["expires"].Unit));
         (record.AddedUnixMs, user.SeenUnixMs) = (Time("created") is > 0 and var created ? created : nowUnixMs, Time("lastseen"));
-        record.ExpiresUnixMs = term is { } span ? record.AddedUnixMs + (long)span.TotalMilliseconds : Time("expires");
-        record.HoldMs =
-            IsUnset("onhold") || TypedText.ReadQuantity(Cell("onhold")) is (0, _) ? 0
-            : record.ExpiresUnixMs > 0 ? throw Unreadable("onhold", "is a time on hold, but the user has an expiry too. Remove one.")
-            : (long)(TypedDuration.Read(Amount("onhold")) ?? throw Unreadable("onhold", TypedDuration.Problem)).TotalMilliseconds;
+        long expiry = term is { } span ? record.AddedUnixMs + (long)span.TotalMilliseconds : Time("expires");
+        TimeSpan? hold = HoldDuration(hasExpiry: expiry > 0);
+        if (hold is not null && expiry > 0 && hold != term)
+        {
+            throw Unreadable("onhold", "is a time on hold, but the user has an expiry too. Remove one.");
+        }
+
+        if (hold is null && HoldMark(isInExpiry: heldFor is not null) is { } field)
+        {
+            // A table without these columns may only update other settings.
+            bool hasTimes = columns.Keys.Any(known => known is "expires" or "onhold" or "holdseconds");
+            user.Lose(!hasTimes, "the hold: add a column 'expires' with a duration such as 30d");
+            hold = term ?? (hasTimes ? throw Unreadable(field, "needs a duration such as 30d in the column 'expires'.") : null);
+        }
+
+        (record.ExpiresUnixMs, record.HoldMs) = hold is { } held ? (0L, (long)held.TotalMilliseconds) : (expiry, 0L);
+        user.Row = new SheetRow(HasTerm: term is not null && hold is null);
+    }
+
+    private TimeSpan? HoldDuration(bool hasExpiry)
+    {
+        if (!IsUnset("onhold") && HoldAnswer() is null && TypedText.ReadQuantity(Cell("onhold")) is not (0, _))
+        {
+            return TypedDuration.Read(Amount("onhold")) ?? throw Unreadable("onhold", "is neither yes, no nor a duration such as 30d.");
+        }
+
+        // A panel may keep the seconds after the hold has ended.
+        return hasExpiry || IsUnset("holdseconds") ? null
+            : TypedText.ReadQuantity(Amount("holdseconds")) is not (<= UserCommands.LongestHoldMs / 1_000 and var seconds, "")
+                ? throw Unreadable("holdseconds", "is not a number of seconds, such as 2592000.")
+            : seconds >= 1 ? TimeSpan.FromSeconds(seconds)
+            : null;
+    }
+
+    /// <summary>The column that puts the row on hold without giving the duration; <c>null</c> if none does.</summary>
+    private string? HoldMark(bool isInExpiry)
+    {
+        string? other =
+            isInExpiry ? "expires"
+            : HoldWords.Remove(Cell("status")) is "" ? "status"
+            : null;
+        return HoldAnswer() switch
+        {
+            true => "onhold",
+            false when other is not null => throw Unreadable("onhold", $"contradicts the column '{other}'. Change one."),
+            _ => other,
+        };
+    }
+
+    // Under a heading such as "onHoldDays", 1 and 0 are numbers of days.
+    private bool? HoldAnswer()
+    {
+        string answer = TypedText.Normalize(Cell("onhold"));
+        return answer is "1" or "0" && columns["onhold"].Unit.Length > 0 ? null
+            : TypedText.IsOneOf(answer, $"{Yes} {Ticks}") || HoldWords.Remove(answer) is "" ? true
+            : TypedText.IsOneOf(answer, No) ? false
+            : null;
     }
 
     private bool IsOff(UserRecord record)
@@ -145,9 +198,10 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
             {
                 "expired" => record.ExpiresUnixMs == 0,
                 "limited" or "quota_exceeded" => record.QuotaBytes == 0 || record.UsedBytes < record.QuotaBytes,
-                _ when status.Length == 0 || TypedText.IsOneOf(status, $"{Yes} active enabled on_hold активен فعال") => false,
+                _ when status.Length == 0 || HoldWords.Remove(status) is "" => false,
+                _ when TypedText.IsOneOf(status, $"{Yes} active enabled активен فعال") => false,
                 _ when TypedText.IsOneOf(status, $"{No} disabled inactive blocked отключен غیرفعال") => true,
-                _ => throw Unreadable("status", "is not a status. Use active or disabled."),
+                _ => throw Unreadable("status", "is not a status. Use on_hold, active or disabled."),
             };
     }
 

@@ -34,7 +34,8 @@ internal sealed class ImportReport(bool listsAll)
 
     /// <summary>One user's result, on one line.</summary>
     public static string Describe(ImportedUserResponse user) =>
-        $"{user.Name}: {user.Result}.{Part(user.Result == "updated" ? "Taken from the file" : "Kept", ", ", user.Kept)}"
+        $"{user.Name}: {user.Result}.{Part("Read", "; ", user.Read is { } read ? RowValues.Describe(read) : [])}"
+        + Part(user.Result == "updated" ? "Taken from the file" : "Kept", ", ", user.Kept)
         + $"{Part(user.Result == "skipped" ? "Reason" : "Not kept", "; ", user.Lost)}{Part("Note", "; ", user.Notes)}";
 
     /// <summary>Adds a user's result.</summary>

@@ -43,7 +43,8 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
             );
             foreach ((PanelUser user, ImportedUserResponse result) in batch.Zip(await SaveAsync(batch, options, cancellationToken)))
             {
-                report.Add(result);
+                bool showsValues = FleetRequests.IsDryRun && user is { Row: not null, Error: null };
+                report.Add(showsValues ? result with { Read = RowValues.Of(user.Record) } : result);
                 if (
                     result.Result is not ("skipped" or "removed")
                     && requests.Fleet.Users.Users.TryGetValue(result.Name, out FleetUser? saved)

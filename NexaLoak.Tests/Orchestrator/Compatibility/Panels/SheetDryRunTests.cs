@@ -1,0 +1,37 @@
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Tests.Orchestrator.Api;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Compatibility.Panels;
+
+[Platform("Linux")]
+[Slow]
+public sealed class SheetDryRunTests
+{
+    [Test]
+    public async Task A_dry_run_shows_what_it_has_read_from_each_row()
+    {
+        const string Table = """
+            name;expires;quota;used;reset;devices;groups;status;note
+            anna;30d;1,5GB;;monthly:15;2;premium;on hold;paid
+            ben;25.03.2090;;2GB;;;;disabled;
+            carla;soon;;;;;;;
+            """;
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+
+        ApiReply reply = await fleet.Connect().SendAsync("POST", "api/v2/user-imports?dryRun=true", PanelSamples.Utf8(Table));
+
+        string[] lines = [.. TransferOperations.Import.ReadResponse(reply.Body).Users.Select(ImportReport.Describe)];
+        Assert.That(
+            lines[0],
+            Does.StartWith(
+                "anna: added. Read: on hold, with 30 days from the first use; quota 1.5 GB; reset on day 15 of each month; 2 devices; "
+                    + "groups premium; note 'paid'."
+            )
+        );
+        Assert.That(lines[1], Does.StartWith("ben: added. Read: disabled; expires 2090-03-26 00:00 UTC; unlimited data; 2 GB used."));
+        Assert.That(lines[2], Does.StartWith("carla: skipped. Reason:"));
+        Assert.That(fleet.State.Users.Users, Is.Empty);
+    }
+}
