@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Alerts;
+using NexaLoak.Orchestrator.Features.Monitoring;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
@@ -29,6 +30,10 @@ internal static class AlertsCommand
         DefaultValueFactory = _ => 2,
     };
 
+    private static readonly Argument<string> AdviceId = new("ID") { Description = "The name of the advice in 'nexaloak status'." };
+
+    private static readonly Option<bool> Undo = new("--undo") { Description = "Show the advice again." };
+
     public static Command Build()
     {
         var set = new Command("set", "Set the alert channels, and who may use the chat bots.")
@@ -54,6 +59,13 @@ internal static class AlertsCommand
         Command unmute = Verbs.Create("unmute", "Send alerts again.", Server)
             .Calls(() => AlertOperations.Mute, arguments => new AlertMuteRequest(Minutes: 0, arguments.GetValue(Server)))
             .WithExamples("nexaloak alerts unmute n4");
+        Command dismiss = Verbs.Create("dismiss", "Hide advice that you have decided against.", AdviceId, Undo)
+            .Calls(
+                () => AdviceOperations.Dismiss,
+                arguments => new DismissAdviceRequest(arguments.GetRequiredValue(AdviceId), !arguments.GetValue(Undo)),
+                advice => $"The advice '{advice.Id}' is {(advice.Dismissed ? "dismissed" : "shown again")}.")
+            .WithExamples("nexaloak alerts dismiss observer");
+
         Command history = Verbs.Create("history", "List past incidents, such as crashes and bans.")
             .Calls(() => StatusOperations.ListIncidents, _ => new PageRequest(FleetLimits.Incidents), page => Describe(page.Items))
             .WithExamples("nexaloak alerts history");
@@ -64,6 +76,7 @@ internal static class AlertsCommand
             test,
             mute,
             unmute,
+            dismiss,
             LocalNode.Config,
             LocalNode.Json,
         };

@@ -26,6 +26,11 @@ internal static class StatusCommand
         CustomParser = ParseAddress,
     };
 
+    private static readonly Option<bool> Verbose = new("--verbose")
+    {
+        Description = "Also show the effects of each finding, dismissed advice, and the state of Raft, DNS and the VPN config.",
+    };
+
     public static Command Build()
     {
         var command = new Command(
@@ -34,7 +39,7 @@ internal static class StatusCommand
                 + "Exit codes: 0 if the node follows a leader and is up to date, 3 if its view is stale, 1 if it is unreachable, 2 "
                 + "for a usage error.")
         {
-            LocalNode.Config, Api, LocalNode.Json,
+            LocalNode.Config, Api, Verbose, LocalNode.Json,
         };
         command.WithExamples("nexaloak status", "nexaloak status --api 127.0.0.1:7480 --json");
         command.Validators.Add(static result =>
@@ -89,7 +94,7 @@ internal static class StatusCommand
         }
         else
         {
-            IReadOnlyList<string> lines = new StatusText(status, DateTimeOffset.UtcNow, Width()).Lines();
+            IReadOnlyList<string> lines = new StatusText(status, DateTimeOffset.UtcNow, Width()).Lines(arguments.GetValue(Verbose));
             await output.WriteLineAsync(Colour(lines[0], status.Verdict?.Level));
             await output.WriteLineAsync(string.Join(Environment.NewLine, lines.Skip(1)));
         }

@@ -19,16 +19,21 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
     private readonly int _width = width ?? int.MaxValue;
 
     /// <summary>All lines. The first says who has to act.</summary>
-    public IReadOnlyList<string> Lines() => [.. Verdict(), "", .. Servers(), "", .. Details().SelectMany(line => Wrap(line, 0, 2))];
+    public IReadOnlyList<string> Lines(bool isVerbose = false)
+    {
+        string[] below = [.. isVerbose ? Details() : [], .. Essentials(isVerbose), .. Advice(isVerbose)];
+        return [.. Verdict(isVerbose), "", .. Servers(), .. below.Length > 0 ? below.SelectMany(line => Wrap(line, 0, 2)).Prepend("") : []];
+    }
 
-    private IEnumerable<string> Verdict()
+    private IEnumerable<string> Verdict(bool isVerbose)
     {
         if (status.Verdict is not { } verdict)
         {
             return Wrap($"{status.Node} runs version {status.Version}, which has no health summary. Upgrade it.", 0, 0);
         }
 
-        return status.Problems is { Count: > 1 } problems
+        return verdict.Level == "well" && status.Role != "exit" && !isVerbose ? Wrap(verdict.Headline, 0, 2)
+            : status.Problems is { Count: > 1 } problems
             ? problems.SelectMany((problem, index) => index == 0 ? Problem(problem) : ["", .. Problem(problem)])
             : Problem(verdict);
     }
@@ -83,7 +88,6 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
         isPublished ? "yes" : "no", Clean(role ?? "-"),
     ];
 
-    // The first three lines are those of version 0893640: programs look for them.
     private IEnumerable<string> Details()
     {
         string leader = status.Leader is { } name ? $"{name} leads" : "no leader known";
@@ -105,11 +109,6 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
         foreach (DegradedStatus degraded in status.Degraded ?? [])
         {
             yield return $"degraded: {degraded.Controller} on {degraded.Server} since {Time(degraded.Since)}";
-        }
-
-        foreach (string file in status.CorruptFiles ?? [])
-        {
-            yield return $"corrupt file set aside: {file}";
         }
 
         if (status.Names is { Served.Count: > 0 } names)
@@ -144,11 +143,6 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"VPN service of {status.Node}: {vpn.Text}";
         }
 
-        if (status.Vpn?.Warning is { } vpnWarning)
-        {
-            yield return $"! {vpnWarning}";
-        }
-
         if (status.Vpn?.Document is { } document)
         {
             string author = document.Author is null ? "" : $" by {document.Author}";
@@ -159,28 +153,43 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"VPN document: version {document.Version}, set{author}{node} at {Time(document.SetAt)}{candidate}";
         }
 
+        if (status.Mesh is { } mesh)
+        {
+            yield return $"mesh: {mesh}";
+        }
+    }
+
+    private IEnumerable<string> Advice(bool isVerbose)
+    {
+        List<string> lines =
+        [
+            .. status.Advice?.Where(one => isVerbose || !one.Dismissed)
+                .Select(one => $"{(one.Dismissed ? "Dismissed" : "Advice")} ({one.Id}): {one.Message}")
+                ?? [.. status.PathNotes ?? [], .. status.AccessNotes ?? []],
+        ];
+        return status.Advice?.FirstOrDefault(one => !one.Dismissed) is { } first
+            ? [.. lines, $"To hide advice, run for example 'nexaloak alerts dismiss {first.Id}'."]
+            : lines;
+    }
+
+    private IEnumerable<string> Essentials(bool isVerbose)
+    {
+        foreach (string file in status.CorruptFiles ?? [])
+        {
+            yield return $"corrupt file set aside: {file}";
+        }
+
+        if (status.Vpn?.Warning is { } warning)
+        {
+            yield return $"! {warning}";
+        }
+
         if (status.Vpn is { Users: > 0 and var users })
         {
             yield return $"VPN users: {users.ToString(CultureInfo.InvariantCulture)}{(status.Vpn.Traffic is { } traffic ? $", {traffic.Text}" : "")}";
         }
 
-        foreach (string note in (string[])[.. status.PathNotes ?? [], .. status.AccessNotes ?? []])
-        {
-            yield return note;
-        }
-
-        if (status.HasObservers is false)
-        {
-            yield return "no observer: blocks cannot be seen, except for some that users' traffic reveals. "
-                + "Add one with 'nexaloak bans probes add' or 'nexaloak bans observers'.";
-        }
-
-        if (status.Mesh is { } mesh)
-        {
-            yield return $"mesh: {mesh}";
-        }
-
-        if (status.Picture is { } picture)
+        if (status.Picture is { } picture && (isVerbose || !picture.Fresh))
         {
             string heard = picture.LeaderHeardAt is { } time ? $"a leader was heard {Age(time)} ago" : "no leader was heard since the start";
             string changed = picture.ChangedAt is { } last ? $"the fleet's state changed {Age(last)} ago" : "the fleet has no state yet";

@@ -35,7 +35,7 @@ public sealed class CensoredFleetTests
     private static async Task AddObserverAsync(UpFleet fleet)
     {
         await Task.WhenAll(fleet.Servers.Select(server => server.RunAsync("echo 127.0.0.1 api.globalping.io >>/etc/hosts")));
-        Assert.That(await fleet.Workstation.RunAsync("nexaloak status"), Does.Contain("no observer"));
+        Assert.That(await fleet.Workstation.RunAsync("nexaloak status"), Does.Contain("Advice (observer)"));
         Assert.That(await fleet.Workstation.RunAsync($"{fleet.Command} --observe IR"), Does.Contain("Globalping now tests the servers"));
         Assert.That(await fleet.Workstation.RunAsync("nexaloak ban observers"), Does.Contain("globalping"));
     }

@@ -51,7 +51,7 @@ public sealed class MovedPathTests
         await MoveAsync(_voter, "203.0.113.21");
         await AssertAllPathsAsync();
         await _exit.WaitAsync("! { ufw show added; nft list ruleset; } | grep -wF 203.0.113.11");
-        await _voter.WaitForStatusAsync("3 of 3 servers are connected; all routes are direct");
+        await _voter.WaitAsync("nexaloak status --verbose | grep '3 of 3 servers are connected; all routes are direct'");
     }
 
     private async Task SetUpAsync()

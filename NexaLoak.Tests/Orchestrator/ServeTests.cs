@@ -39,7 +39,7 @@ public sealed class ServeTests
                 return status.GetProperty("commitIndex").GetUInt64() == status.GetProperty("appliedIndex").GetUInt64();
             },
             "every committed entry is applied");
-        ProgramResult table = await ProgramRun.RunAsync("status", "--config", files.Config);
+        ProgramResult table = await ProgramRun.RunAsync("status", "--verbose", "--config", files.Config);
 
         Assert.Multiple(async () =>
         {

@@ -12,5 +12,6 @@ internal static class AlertCommandTable
             FromLeader(Kind.NoteAlerts, (fleet, command, _) => AlertCommands.Note(fleet, command.NoteAlerts)),
             FromVoter(Kind.MuteAlerts, (fleet, command, origin) => AlertCommands.Mute(fleet, command.MuteAlerts, origin)),
             FromLeader(Kind.NoteChat, (fleet, command, _) => AlertCommands.Note(fleet, command.NoteChat)),
+            FromVoter(Kind.DismissAdvice, (fleet, command, _) => AlertCommands.Dismiss(fleet, command.DismissAdvice)),
         ];
 }

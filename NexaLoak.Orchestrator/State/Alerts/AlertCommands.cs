@@ -8,6 +8,7 @@ internal static class AlertCommands
 {
     private const int MostOpen = 2_000;
     private const int MostChats = 16;
+    private const int MaxDismissed = 64;
 
     /// <summary>The leader has told of troubles, or that they are over.</summary>
     public static Transition Note(FleetData fleet, NoteAlerts note) =>
@@ -31,6 +32,17 @@ internal static class AlertCommands
         return !FleetRules.IsTime(mute.UntilUnixMs)
             ? Transition.Refused(fleet, "The time is out of range.")
             : Transition.Accepted(fleet with { Alerts = fleet.Alerts with { Mutes = mute.UntilUnixMs <= origin.TimeUnixMs ? going.Remove(mute.Server) : going.SetItem(mute.Server, mute.UntilUnixMs) } });
+    }
+
+    /// <summary>An operator dismisses advice, or restores it.</summary>
+    public static Transition Dismiss(FleetData fleet, DismissAdvice advice)
+    {
+        ImmutableSortedSet<string> ids = advice.IsDismissed
+            ? fleet.Alerts.Dismissed.Add(advice.Id)
+            : fleet.Alerts.Dismissed.Remove(advice.Id);
+        return !FleetRules.IsName(advice.Id) || ids.Count > MaxDismissed
+            ? Transition.Invalid(fleet, "The ID of the advice is malformed, or too much advice is dismissed.")
+            : Transition.Accepted(fleet with { Alerts = fleet.Alerts with { Dismissed = ids } });
     }
 
     /// <summary>The leader has answered what was said in a chat so far.</summary>

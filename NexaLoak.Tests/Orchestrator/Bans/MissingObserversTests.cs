@@ -28,6 +28,13 @@ internal sealed class MissingObserversTests
         Assert.That(new StatusText(status, DateTimeOffset.UtcNow, width: null).Lines(), Has.One.Contains("blocks cannot be seen"));
         Assert.That(status.Problems!.Select(problem => problem.ToString()), Has.None.Contains("observer"));
 
+        Assert.That((await fleet.Connect().V2Async("PUT", "advice/Observer", "{}")).Json["dismissed"]!.GetValue<bool>(), Is.True);
+        var dismissed = new StatusText(reader.Read(), DateTimeOffset.UtcNow, width: null);
+        Assert.That(dismissed.Lines(), Has.None.Contains("observer"));
+        Assert.That(dismissed.Lines(isVerbose: true), Has.One.StartsWith("Dismissed (observer): "));
+        await fleet.Connect().V2Async("PUT", "advice/observer", """{ "dismissed": false }""");
+        Assert.That(reader.Read().Advice!.Single(advice => advice.Id == "observer").Dismissed, Is.False);
+
         await SetAsync("");
         Assert.That(reader.Read().HasObservers, Is.False);
         await SetAsync("""{ "name": "home", "url": "http://127.0.0.1:1/{address}" }""");

@@ -20,7 +20,7 @@ internal sealed class DegradedNodeTests
 
         await Eventually.Holds(() => node.HasExited || node.Output.Any(IsFailure), "the failure is logged");
         Assert.That(node.Output.First(IsFailure), Does.Contain("FileNotFoundException").And.Contain(" at NexaLoak.Orchestrator."));
-        ProgramResult status = await ProgramRun.RunAsync("status", "--api", files.Api.ToString());
+        ProgramResult status = await ProgramRun.RunAsync("status", "--verbose", "--api", files.Api.ToString());
         Assert.That(status.Output, Has.Some.StartsWith("degraded: ServerDescriber on n1 since "));
         using var http = new HttpClient { BaseAddress = files.Api };
         Assert.That(

@@ -106,7 +106,7 @@ public sealed class DashboardTests
             ProgramResult said = await ProgramRun.RunAsync("status", "--api", api, "--json");
             JsonElement verdict = JsonElement.Parse(said.Text).GetProperty("verdict");
             string shown = await browser.TextAsync();
-            string text = string.Join('\n', (await ProgramRun.RunAsync("status", "--api", api)).Output);
+            string text = string.Join('\n', (await ProgramRun.RunAsync("status", "--verbose", "--api", api)).Output);
             return ((string[])["headline", "doing", "you"]).Select(part => verdict.GetProperty(part).GetString()!).FirstOrDefault(
                 part => !shown.Contains(part, StringComparison.Ordinal) || !text.Contains(part, StringComparison.Ordinal));
         },

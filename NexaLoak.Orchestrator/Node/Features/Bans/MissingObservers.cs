@@ -11,6 +11,20 @@ internal sealed class MissingObservers(ObservationPlanReader plan) : IStatusSour
     public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) =>
         status with
         {
-            HasObservers = own.IsFresh && plan.IsKnown ? plan.Current.Sources.Count > 0 || !fleet.Bans.Probes.IsEmpty : null,
+            HasObservers = own.IsFresh ? HasAny(fleet) : null,
         };
+
+    /// <inheritdoc/>
+    public IEnumerable<Advice> Advise(FleetData fleet, NodeView own)
+    {
+        if (HasAny(fleet) is false)
+        {
+            yield return new Advice(
+                "observer",
+                Message.Of("no_observer", $"Without an observer, most blocks cannot be seen. Add one with {Advised.AddProbe():add}.")
+            );
+        }
+    }
+
+    private bool? HasAny(FleetData fleet) => plan.IsKnown ? plan.Current.Sources.Count > 0 || !fleet.Bans.Probes.IsEmpty : null;
 }

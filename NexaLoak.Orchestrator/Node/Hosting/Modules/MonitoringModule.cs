@@ -29,8 +29,11 @@ internal sealed class MonitoringModule : IFeatureModule
     {
         routes.MapSpeed();
         routes.MapMetrics();
-        routes.MapOperations(SetupOperations.Get);
+        routes.MapOperations(SetupOperations.Get, AdviceOperations.Dismiss);
     }
+
+    /// <inheritdoc/>
+    public IEnumerable<Advice> Advise(FleetData fleet, NodeView own) => SpareFindings.Advise(fleet, own);
 
     /// <inheritdoc/>
     public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) =>

@@ -35,6 +35,7 @@ internal sealed class LiveReader(NodeDescription node, StatusReader reader, IRaf
             OtherDashboards = OtherDashboards(fleet),
             Verdict = StatusReader.Verdict(summary.Verdict),
             Problems = [.. summary.Problems.Select(StatusReader.Verdict)],
+            Advice = reader.Advise(fleet, own),
             Raft = Votes(fleet, own),
             Servers = reader.Servers(fleet, summary, status),
             Vpn = StatusReader.Vpn(fleet, own),

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Contracts;
+
 namespace NexaLoak.Orchestrator.Api;
 
 /// <summary>What the dashboard shows. <c>GET /api/v1/events</c> sends all of its parts first, then those that changed.</summary>
@@ -14,6 +16,9 @@ internal sealed record LiveStatus
 
     /// <summary>The findings that the verdict sums up, the most severe first.</summary>
     public IReadOnlyList<VerdictStatus> Problems { get; init; } = [];
+
+    /// <summary>What is unprotected.</summary>
+    public IReadOnlyList<AdviceResponse> Advice { get; init; } = [];
 
     /// <summary>The cluster's votes.</summary>
     public required VotesStatus Raft { get; init; }

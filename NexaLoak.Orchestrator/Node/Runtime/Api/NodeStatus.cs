@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Contracts;
+
 namespace NexaLoak.Orchestrator.Api;
 
 /// <summary>What a node tells about itself and, as far as it knows, about the fleet: the answer of <c>GET /api/v1/status</c>.</summary>
@@ -62,6 +64,9 @@ internal sealed record NodeStatus
 
     /// <summary>The problems that the verdict sums up, the gravest first; <c>null</c> from versions that do not say.</summary>
     public IReadOnlyList<VerdictStatus>? Problems { get; init; }
+
+    /// <summary>What is unprotected; <c>null</c> from versions that do not say.</summary>
+    public IReadOnlyList<AdviceResponse>? Advice { get; init; }
 
     /// <summary>How old all this is; <c>null</c> from versions that do not say.</summary>
     public PictureStatus? Picture { get; init; }

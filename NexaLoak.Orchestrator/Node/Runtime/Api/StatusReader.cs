@@ -56,6 +56,7 @@ internal sealed class StatusReader(
             Operations = [.. view.Fleet.Operations.Values.Select(operation => Operation(operation, DomainOf(view.Fleet, own)))],
             Verdict = Verdict(summary.Verdict),
             Problems = [.. summary.Problems.Select(Verdict)],
+            Advice = Advise(view.Fleet, own),
             Picture = new PictureStatus(own.IsFresh, Moment(own.LeaderHeardUnixMs), Moment(FleetSummary.LastChangeUnixMs(view.Fleet))),
             Servers = Servers(view.Fleet, summary, status),
             Failure = status.Failure?.Message,
@@ -86,6 +87,12 @@ internal sealed class StatusReader(
 
     /// <summary>What people read about the fleet, from this node.</summary>
     public FleetSummary Summarize() => FleetSummary.Of(state.View.Fleet, Look(raft.Status));
+
+    /// <summary>The advice of all features.</summary>
+    public AdviceResponse[] Advise(FleetData fleet, NodeView own) => own is { IsFresh: true, IsExit: false }
+        ? [.. features.SelectMany(feature => feature.Advise(fleet, own))
+            .Select(advice => new AdviceResponse(advice.Id, advice.Text, fleet.Alerts.Dismissed.Contains(advice.Id)))]
+        : [];
 
     /// <summary>What this node knows of its own.</summary>
     public NodeView Look(RaftStatus status)

@@ -37,6 +37,8 @@ internal static class Alarms
                 ? [new Alarm("quarantine", "", "The fleet has quarantined a user. "
                     + "'nexaloak bans containment suspects' shows the evidence.")]
                 : (Alarm[])[],
+            .. SpareFindings.Advise(fleet, view).Where(advice => !fleet.Alerts.Dismissed.Contains(advice.Id))
+                .Select(advice => new Alarm($"advice/{advice.Id}", "", advice.Text.Text)),
             .. SpareAddressFindings.RecentMoves(fleet, view.NowUnixMs),
             .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)
                 .Select(finding => OfFinding(fleet, finding)),

@@ -14,8 +14,17 @@ internal static class SpareFindings
     // 'nexaloak up' admits the servers that it has added within this time. The state does not record how a server was added.
     private const long SetUpMs = 600_000;
 
-    /// <summary>The most urgent shortage, if any. A lack of spares counts only while there is a server to admit.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
+    /// <summary>The finding for a lost voter without a successor.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) => Shortage(fleet, view).Where(one => one.Code is not null);
+
+    /// <summary>The advice to admit voters or spares.</summary>
+    public static IEnumerable<Advice> Advise(FleetData fleet, NodeView view) =>
+        from one in Shortage(fleet, view)
+        where one.Code is null && !fleet.Membership.Voters.IsEmpty
+        select new Advice(one.Problem.Code == "too_few_voters" ? "voters" : "spare-voters", Message.Join(". ", one.Problem, one.Remedy));
+
+    // A lack of spares counts only while there is a server to admit.
+    private static IEnumerable<Verdict> Shortage(FleetData fleet, NodeView view)
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
         FleetNode[] lost = [.. voters.Where(node => view.NowUnixMs - fleet.Server(node).DisconnectedSince > view.ReplaceAfterMs)];

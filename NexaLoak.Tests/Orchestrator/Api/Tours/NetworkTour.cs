@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Membership.Addresses;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
+using NexaLoak.Orchestrator.Features.Monitoring;
 using NexaLoak.Orchestrator.Features.Relays;
 
 namespace NexaLoak.Tests.Orchestrator.Api.Tours;
@@ -118,6 +119,8 @@ internal sealed class NetworkTour : ITour
     private static TourStep[] Alerts(EmbeddedFleet fleet) =>
         [
             new(AlertOperations.List),
+            new(AdviceOperations.Dismiss, """{ "id": "none" }""", NotFound),
+            new(AdviceOperations.Dismiss, """{ "id": "observer" }""") { Contains = "\"dismissed\":true" },
             new(AlertOperations.Mute, """{ "minutes": 30 }""") { Contains = "\"remainingMinutes\":30" },
             new(AlertOperations.Mute, """{ "server": "n1", "minutes": 0 }""") { Contains = "\"expiresAt\":null" },
             new(AlertOperations.Mute, """{ "server": "n9", "minutes": 5 }""", NotFound),

@@ -53,6 +53,22 @@ public sealed class SpareFindingsTests
     }
 
     [Test]
+    public void It_is_advice_that_leaves_the_verdict_alone_and_can_be_dismissed()
+    {
+        FleetData fleet = Fleet(4, 0);
+        var view = new NodeView
+        {
+            Name = "n2",
+            Members = ImmutableSortedDictionary<ulong, string>.Empty,
+            NowUnixMs = Now,
+            IsFresh = true,
+        };
+
+        Assert.That(FleetSummary.Of(fleet, view).Problems.Select(finding => finding.You), Has.None.Contains("admit"));
+        Assert.That(Alerts(fleet with { Alerts = fleet.Alerts with { Dismissed = ["spare-voters"] } }), Is.Empty);
+    }
+
+    [Test]
     public void It_asks_for_none_if_the_configuration_wants_none() => Assert.That(Alerts(Fleet(9, 0), wanted: 0), Is.Empty);
 
     [Test]

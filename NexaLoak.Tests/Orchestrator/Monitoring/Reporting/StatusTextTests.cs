@@ -64,6 +64,31 @@ internal sealed class StatusTextTests
     }
 
     [Test]
+    public void A_healthy_status_has_the_verdict_the_servers_the_users_and_the_advice()
+    {
+        NodeStatus status = Status with
+        {
+            Verdict = new VerdictStatus("well", "All well: 1 of 1 servers serve", Time, "No operation is in progress.", "Nothing to do."),
+            Servers = [Server("n1", "healthy", "")],
+            Vpn = Status.Vpn! with { Users = 7, Error = null },
+            Advice = [new("voters", "Add a voter.", Dismissed: true), new("observer", "Add an observer.", Dismissed: false)],
+        };
+
+        string[] expected =
+        [
+            "All well: 1 of 1 servers serve",
+            "",
+            "node  address   state    since                    published  role   why",
+            "n1    10.0.0.1  healthy  2026-01-02 03:04:05 UTC  yes        voter",
+            "",
+            "VPN users: 7",
+            "Advice (observer): Add an observer.",
+            "To hide advice, run for example 'nexaloak alerts dismiss observer'.",
+        ];
+        Assert.That(new StatusText(status, Time, width: null).Lines(), Is.EqualTo(expected));
+    }
+
+    [Test]
     public void Each_problem_has_its_own_lines()
     {
         NodeStatus status = Status with
@@ -139,7 +164,8 @@ internal sealed class StatusTextTests
         Assert.That(Lines(canary, null), Has.One.Contains("knows only its own address").And.One.Contains("version 4 is not stable yet"));
     }
 
-    private static IReadOnlyList<string> Lines(NodeStatus status, int? width) => new StatusText(status, Time.AddMinutes(1), width).Lines();
+    private static IReadOnlyList<string> Lines(NodeStatus status, int? width) =>
+        new StatusText(status, Time.AddMinutes(1), width).Lines(isVerbose: true);
 
     private static IEnumerable<string> Words(IEnumerable<string> lines) =>
         lines.SelectMany(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries));

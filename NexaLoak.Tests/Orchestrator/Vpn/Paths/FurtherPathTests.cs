@@ -63,7 +63,7 @@ internal sealed class FurtherPathTests
         fleet = fleet with { Paths = fleet.Paths.SetItem("n1", ServerPaths.None.WithClosed(["8443/tcp"])) };
 
         Assert.That(FindingsOf(fleet).Single().Doing, Does.Contain("port 8443/tcp is closed from outside"));
-        Assert.That(PathReview.Notes(fleet, PathFleet.LinksOf(fleet)), Has.None.Contains("A firewall closes"));
+        Assert.That(PathReview.Notes(fleet, PathFleet.LinksOf(fleet)).Select(advice => advice.Id), Has.None.EqualTo("closed-ports"));
     }
 
     private static FleetData Of(string setting, bool isReserve = true) =>

@@ -132,7 +132,8 @@ internal sealed class PathReviewTests
         Assert.That(Findings.Sum([], view, ServerReview.Fresh(fleet, view)).Headline, Does.StartWith(headline));
     }
 
-    private static string[] Notes(FleetData fleet) => [.. PathReview.Notes(fleet, PathFleet.LinksOf(fleet))];
+    private static string[] Notes(FleetData fleet) =>
+        [.. PathReview.Notes(fleet, PathFleet.LinksOf(fleet)).Select(advice => advice.Text.Text)];
 
     private static FleetData With(FleetData fleet, string server, ServerPaths paths) =>
         fleet with

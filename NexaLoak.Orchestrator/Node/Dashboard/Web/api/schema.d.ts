@@ -1,5 +1,6 @@
 // Generated. To update it, run the tests in NexaLoak.Tests/Documentation with RAFT_REWRITE_SURFACE=1.
 export type Operations = {
+  "PUT /advice/{id}": { scope: "operate"; request: { id: string; dismissed?: boolean | null }; response: DismissAdvice };
   "GET /alert-config": { scope: "admin"; request: Record<string, never>; response: AlertConfig };
   "PUT /alert-config": { scope: "admin"; request: { content: string }; response: AlertConfig };
   "PUT /alert-config/telegram": { scope: "admin"; request: { token?: string | null; accountId?: string | null;
@@ -233,6 +234,7 @@ export type Operations = {
 export type AccessImpact = { activeUsers: number; loseAccess: number; mustUpdate: number; loseSubscription: number; loseSomeLinks: number;
     atRisk: number; locksOutEveryone: boolean; reasons: ReadonlyArray<string> };
 export type AdminName = { name: string; url: string | null; warnings: ReadonlyArray<string> };
+export type Advice = { id: string; message: Message; dismissed: boolean };
 export type Alert = { key: string; text: string; notifiedAt: string };
 export type AlertConfig = { channels: ReadonlyArray<string>; delaySeconds: number; telegramAccounts: ReadonlyArray<ChatAccount>;
     dailySummary: string | null };
@@ -292,6 +294,7 @@ export type DailyUsage = { date: string; bytes: number };
 export type Dashboard = { url: string | null; allowScripts: boolean; warnings: ReadonlyArray<string> };
 export type DegradedControllerState = { server: string; controller: string; firstFailedAt: string };
 export type DevicePolicy = { hardwareIds: "off" | "count" | "require" };
+export type DismissAdvice = { id: string; dismissed: boolean };
 export type DnsAdoption = { records: ReadonlyArray<DnsRecord>; completed: boolean };
 export type DnsName = { name: string; state: "primary" | "standby" | "proxied" | "admin" | "retiring" | "retired" | "forgotten";
     warnings: ReadonlyArray<string> | null; impact: AccessImpact | null };
@@ -355,10 +358,11 @@ export type LiveServerStatus = { id: string; address: string; ipv6: string | nul
     responseMs: number | null; megabitsPerSecond: number | null; term: number | null; logIndex: number | null; endToEnd: string | null;
     blockedFrom: ReadonlyArray<string> | null; reachedBy: ReadonlyArray<string>; notReachedBy: ReadonlyArray<string> };
 export type LiveStatus = { servedBy: string; otherDashboards: ReadonlyArray<string>; verdict: LiveVerdictStatus;
-    problems: ReadonlyArray<LiveVerdictStatus>; raft: LiveVotesStatus; servers: ReadonlyArray<LiveServerStatus>; vpn: LiveVpnStatus;
-    rented: ReadonlyArray<LiveRentedStatus>; operations: ReadonlyArray<LiveOperation>; domain: LiveDomain;
-    countries: ReadonlyArray<LiveCountry>; announcements: ReadonlyArray<LiveAnnouncement>; networks: ReadonlyArray<LiveNetwork>;
-    traffic: LiveTraffic | null; mesh: LiveMesh | null; incidents: ReadonlyArray<LiveIncident> };
+    problems: ReadonlyArray<LiveVerdictStatus>; advice: ReadonlyArray<Advice>; raft: LiveVotesStatus;
+    servers: ReadonlyArray<LiveServerStatus>; vpn: LiveVpnStatus; rented: ReadonlyArray<LiveRentedStatus>;
+    operations: ReadonlyArray<LiveOperation>; domain: LiveDomain; countries: ReadonlyArray<LiveCountry>;
+    announcements: ReadonlyArray<LiveAnnouncement>; networks: ReadonlyArray<LiveNetwork>; traffic: LiveTraffic | null;
+    mesh: LiveMesh | null; incidents: ReadonlyArray<LiveIncident> };
 export type LiveTraffic = { hour: string; bytes: ReadonlyArray<number> };
 export type LiveTrafficStatus = { online: number; day: number; week: number; month: number; crashes: number; bans: number; text: string };
 export type LiveVerdictStatus = { level: string; headline: string; since: string | null; doing: string; you: string; code: string | null;

@@ -5,6 +5,7 @@ import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
 import { bytes, number, rate, sum } from "../ui/format.js";
 import { card, columns } from "../ui/widgets.js";
+import { adviceCard } from "./advice.js";
 import { announcementsCard } from "./announcements.js";
 import { incidentsCard, operationsCard } from "./incidents.js";
 import { expiryCard, setupCard } from "./setup.js";
@@ -13,8 +14,9 @@ import { trafficCard } from "./traffic.js";
 export const overviewPage = (fleet: Fleet): Child => [
   make("h1", { class: "unseen" }, t("Overview")),
   expiryCard(),
-  setupCard(),
+  setupCard(fleet),
   figures(fleet),
+  adviceCard(fleet),
   columns(
     [card("servers", t("Servers"), null, serverTable(fleet)), trafficCard(fleet.traffic)],
     [operationsCard(fleet), incidentsCard(fleet), announcementsCard(fleet)]),

@@ -1,3 +1,4 @@
+import type { Fleet } from "../api/live.js";
 import { load } from "../api/resources.js";
 import type { Setup } from "../api/schema.js";
 import { may } from "../api/session.js";
@@ -33,8 +34,10 @@ const steps: Record<Setup["steps"][number]["id"], Step> = {
 };
 
 /** What a new fleet has left to set up. */
-export function setupCard(): Child {
-  const open = may("admin") ? load("GET /setup", {}).value?.steps.filter(step => !step.done).map(({ id }) => steps[id]) ?? [] : [];
+export function setupCard({ advice }: Fleet): Child {
+  const declined = advice.filter(one => one.dismissed).map(({ id }) => id === "second-address" ? "voters" : id);
+  const all = may("admin") ? load("GET /setup", {}).value?.steps ?? [] : [];
+  const open = all.filter(step => !step.done && !declined.includes(step.id)).map(({ id }) => steps[id]);
   const entrances = loadEntrances();
   if (entrances && !hasWayBack(entrances)) {
     open.unshift([t("Keep a way to log in again"), () => createToken(entrances.tokens, { isForOwner: true })]);

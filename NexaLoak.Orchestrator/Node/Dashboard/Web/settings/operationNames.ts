@@ -94,6 +94,7 @@ export const operationNames: Record<string, [action: string] | [topic: string, a
   setAlertConfig: [t("Alerts"), t("Edit")],
   setTelegramBot: ["Telegram", t("Edit")],
   testAlertConfig: [t("Alerts"), t("Test")],
+  dismissAdvice: [t("Advice"), t("Dismiss")],
   muteAlerts: [t("Alerts"), t("Mute")],
   createAnnouncement: [t("New announcement")],
   withdrawAnnouncement: [t("Announcements"), t("Withdraw")],

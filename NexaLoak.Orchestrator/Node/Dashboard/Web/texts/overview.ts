@@ -7,6 +7,7 @@ export const overview = {
     "新服务器会立即为用户服务。只有在存有集群密钥的机器上运行 'nexaloak servers admit NAME' 后，它才参与投票。",
   ],
   "Add the first user": ["Добавить первого пользователя", "افزودن نخستین کاربر", "添加第一个用户"],
+  "Advice": ["Советы", "توصیه‌ها", "建议"],
   "Announce": ["Объявить", "انتشار", "发布"],
   "Apps drop it at their next update. Messages in chats stay.": [
     "Приложения уберут его при следующем обновлении. Сообщения в чатах останутся.",
@@ -16,6 +17,8 @@ export const overview = {
   "attempt {count}": ["попытка {count}", "تلاش {count}", "第 {count} 次尝试"],
   "Bans in 30 days": ["Блокировки, 30 дней", "مسدودی در 30 روز", "30 天内封锁"],
   "Crashes in 30 days": ["Сбои, 30 дней", "خرابی در 30 روز", "30 天内宕机"],
+  "Dismiss": ["Скрыть", "نادیده گرفتن", "忽略"],
+  "Dismissed": ["Скрытые", "نادیده‌گرفته‌شده", "已忽略"],
   "Ended after {time}": ["Завершилось через {time}", "پس از {time} پایان یافت", "{time}后结束"],
   "Get alerts in Telegram": ["Получать оповещения в Telegram", "دریافت هشدار در تلگرام", "在 Telegram 中接收告警"],
   "Incidents": ["События", "رخدادها", "事件"],

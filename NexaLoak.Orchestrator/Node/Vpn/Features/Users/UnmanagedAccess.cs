@@ -19,16 +19,18 @@ internal sealed class UnmanagedAccess : IStatusSource
         removed.Count == 0 ? null : string.Join(' ', In(fleet).Select(inbound => inbound.WarnOf(removed)).OfType<string>()).NullIfEmpty();
 
     /// <inheritdoc/>
-    public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own)
-    {
-        // A fleet that has never had a user is not expected to manage any.
-        return own.IsFresh && fleet.Users.NumbersGiven > 0 && In(fleet) is [_, ..] inbounds
+    public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) =>
+        own.IsFresh && Advise(fleet, own).Select(advice => advice.Text.Text).ToArray() is [_, ..] notes
             ? status with
             {
-                AccessNotes = [.. inbounds.Select(inbound => inbound.Describe(fleet.Users, own.NowUnixMs))],
+                AccessNotes = notes,
             }
             : status;
-    }
+
+    /// <summary>A fleet that has never had a user is not expected to manage any.</summary>
+    public IEnumerable<Advice> Advise(FleetData fleet, NodeView own) =>
+        from inbound in fleet.Users.NumbersGiven > 0 ? In(fleet) : []
+        select new Advice("unmanaged-clients", inbound.Describe(fleet.Users, own.NowUnixMs));
 
     private static UnmanagedInbound[] In(FleetData fleet) => fleet.Vpn.Version == 0 ? [] : Cache.GetValue(fleet.Vpn, Read);
 

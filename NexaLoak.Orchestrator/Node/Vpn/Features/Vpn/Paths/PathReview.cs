@@ -18,7 +18,7 @@ internal static class PathReview
             : null;
 
     /// <summary>Notes on closed reserves, untested paths, and what all open paths share. They are no findings.</summary>
-    public static IEnumerable<string> Notes(FleetData fleet, OfferedLink[] links)
+    public static IEnumerable<Advice> Notes(FleetData fleet, OfferedLink[] links)
     {
         FleetNode[] servers = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).CountsAsCapacity)];
         IEnumerable<IGrouping<string, string>> closed =
@@ -32,20 +32,27 @@ internal static class PathReview
             group node.Name by Words.List(ports);
         foreach (IGrouping<string, string> same in closed)
         {
-            yield return $"A firewall closes {same.Key} of {Words.List([.. same])}, so subscriptions omit those reserves. "
-                + "To offer them, open the ports, also at the hosting company.";
+            yield return new Advice(
+                "closed-ports",
+                $"A firewall closes {same.Key} of {Words.List([.. same])}, so subscriptions omit those reserves. "
+                    + "To offer them, open the ports, also at the hosting company."
+            );
         }
 
         if (links.Where(link => LeadsOutside(fleet, link)).Select(link => link.Server!.Host).Distinct().ToArray() is [_, ..] foreign)
         {
-            yield return $"The paths through {Words.List(foreign)} are untested, because they lead outside the fleet. Try a user's link.";
+            yield return new Advice(
+                "untested-paths",
+                $"The paths through {Words.List(foreign)} are untested, because they lead outside the fleet. Try a user's link."
+            );
         }
 
         if (SharedRules(links.Where(link => servers.Any(node => !IsClosed(node, link))), NamesOf(fleet)) is { } shared)
         {
-            yield return links.Any(link => link.Server!.IsReserve)
-                ? shared
-                : $"{shared} Add reserves with 'nexaloak vpn paths add-reserves'.";
+            yield return new Advice(
+                "reserves",
+                links.Any(link => link.Server!.IsReserve) ? shared : $"{shared} Add reserves with 'nexaloak vpn paths add-reserves'."
+            );
         }
 
         if (
@@ -57,7 +64,10 @@ internal static class PathReview
             && !fleet.Bans.SparesOf(only.Name).Any()
         )
         {
-            yield return $"One firewall rule against the address of {only.Name} would stop all users. Add a server or a spare address.";
+            yield return new Advice(
+                "second-address",
+                $"One firewall rule against the address of {only.Name} would stop all users. Add a server or a spare address."
+            );
         }
 
         bool IsClosed(FleetNode node, OfferedLink link) => link.Server!.IsClosedOn(fleet.PathsOf(node.Name));

@@ -10,7 +10,10 @@ internal sealed class PathStatus(OfferedPaths paths) : IStatusSource
 {
     /// <inheritdoc/>
     public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) =>
-        own.IsFresh ? status with { PathNotes = [.. PathReview.Notes(fleet, paths.All(fleet))] } : status;
+        own.IsFresh ? status with { PathNotes = [.. Advise(fleet, own).Select(advice => advice.Text.Text)] } : status;
+
+    /// <inheritdoc/>
+    public IEnumerable<Advice> Advise(FleetData fleet, NodeView own) => PathReview.Notes(fleet, paths.All(fleet));
 
     /// <inheritdoc/>
     public NodeView AddToView(NodeView own, FleetData fleet)
