@@ -28,10 +28,7 @@ internal sealed record ImportedUserResponse(
     [property: Description("What works differently than in the panel.")] IReadOnlyList<string> Notes
 )
 {
-    [
-        Description("The values in the user's row. Only in a dry run of a table."),
-        JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)
-    ]
+    [Description("The values in the user's row. Null except in a dry run of a table.")]
     public ImportedValues? Read { get; init; }
 }
 
