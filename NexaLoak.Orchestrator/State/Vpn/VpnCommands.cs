@@ -44,6 +44,7 @@ internal static class VpnCommands
             Author = set.Author,
             Node = fleet.NodeByRaftId(origin.Proposer)?.Name ?? "",
             SetUnixMs = origin.TimeUnixMs,
+            SameLinksSinceUnixMs = set.KeepsLinks && FleetVersion.IsActive(fleet, 7) ? fleet.LatestDocument.LinksSetUnixMs : 0,
             IsForced = isForced,
         };
         return Transition.Accepted(Queue(fleet, document));

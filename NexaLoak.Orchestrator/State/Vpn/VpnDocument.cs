@@ -32,6 +32,12 @@ internal sealed record VpnDocument
     /// <summary>When it was set, in milliseconds since 1970-01-01 UTC by that node's clock.</summary>
     public long SetUnixMs { get; init; }
 
+    /// <summary>When the first of the preceding configs with the same links was set; 0 if this one changed the links.</summary>
+    public long SameLinksSinceUnixMs { get; init; }
+
+    /// <summary>When a config last changed the users' links.</summary>
+    public long LinksSetUnixMs => SameLinksSinceUnixMs == 0 ? SetUnixMs : SameLinksSinceUnixMs;
+
     /// <summary>Whether an operator has accepted that it may serve no user.</summary>
     public bool IsForced { get; init; }
 
@@ -50,6 +56,7 @@ internal sealed record VpnDocument
         Author = Author,
         Node = Node,
         SetUnixMs = SetUnixMs,
+        SameLinksSinceUnixMs = SameLinksSinceUnixMs,
         IsForced = IsForced,
         Inputs = Inputs.CalculateSize() == 0 ? null : Inputs,
     };
@@ -63,6 +70,7 @@ internal sealed record VpnDocument
         Author = record.Author,
         Node = record.Node,
         SetUnixMs = record.SetUnixMs,
+        SameLinksSinceUnixMs = record.SameLinksSinceUnixMs,
         IsForced = record.IsForced,
         Inputs = record.Inputs ?? None.Inputs,
     };

@@ -56,6 +56,9 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnly
     /// <summary>The links that a user is given.</summary>
     public OfferedLink[] For(FleetUser user) => IsBlocked ? [] : [.. Matching(user).Where(link => link.Server is not null)];
 
+    /// <summary>Whether every group gets the same links from both.</summary>
+    public bool HasLinksOf(AccessOffer other) => LinkTexts().SequenceEqual(other.LinkTexts());
+
     /// <summary>Why a user is given no link.</summary>
     public string WhyNoLink(FleetUser user) =>
         Paths.Count == 0 ? NoInbound
@@ -116,6 +119,12 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Paths, IReadOnly
                 Server = found.Server?.With(user.LinkSettings),
             }
             : null;
+
+    private IEnumerable<(string Group, string Link)> LinkTexts() =>
+        from links in Paths
+        from link in links
+        where link.Server is not null
+        select (link.Group, ClientLinks.Of(link.Server! with { Id = "" }));
 
     private IEnumerable<OfferedLink> Matching(FleetUser user) => Paths.Select(links => Matching(links, user)).OfType<OfferedLink>();
 }

@@ -242,7 +242,7 @@ internal static class CommandGenerator
             {
                 SetVpnRevision = new SetVpnRevision
                 {
-                    Config = new SetVpnConfiguration { Document = text, Replaces = version },
+                    Config = new SetVpnConfiguration { Document = text, Replaces = version, KeepsLinks = version % 2 == 1 },
                     Inputs = new ConfigInputs { Values = $"{SecretNames.VpnValuesPrefix}{version}", Users = { server } },
                     Sealed = ByteString.CopyFromUtf8(text),
                 },

@@ -24,7 +24,7 @@ internal static class UserDiagnosis
                 .Distinct(),
         ];
         FleetUser? account = fleet.Users.Users.GetValueOrDefault(user.Name);
-        bool isOutdated = !user.Online && user.LastFetchAt?.ToUnixTimeMilliseconds() < fleet.Vpn.SetUnixMs;
+        bool isOutdated = !user.Online && user.LastFetchAt?.ToUnixTimeMilliseconds() < fleet.Vpn.LinksSetUnixMs;
         Message?[] causes =
         [
             user.State switch

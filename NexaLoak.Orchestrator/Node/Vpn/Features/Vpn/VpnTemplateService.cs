@@ -172,9 +172,17 @@ internal sealed class VpnTemplateService(
         await WaitForProbePageAsync(cancellationToken);
 
         bool isCurrent = fleet.LatestDocument.HasContentOf(draft.Stored);
+        bool keepsLinks = AccessOffer.Of(impact.Latest(fleet)) is { } held && AccessOffer.Of(next)?.HasLinksOf(held) is true;
         ulong version = isCurrent
             ? fleet.LatestDocument.Version
-            : await ProposeAsync(draft, request.Force, author, basedOn, cancellationToken);
+            : await ProposeAsync(
+                draft,
+                request.Force,
+                author,
+                basedOn,
+                keepsLinks ? fleet.LatestDocument.Version : null,
+                cancellationToken
+            );
         result = result with { UnreachedServers = UnreachedServers.In(fleet) };
         return result with { Version = version, Changed = !isCurrent, RollingOut = version > requests.Fleet.Vpn.Version };
     }
@@ -254,6 +262,7 @@ internal sealed class VpnTemplateService(
         bool? force,
         string author,
         ulong? basedOn,
+        ulong? versionWithSameLinks,
         CancellationToken cancellationToken
     )
     {
@@ -268,6 +277,7 @@ internal sealed class VpnTemplateService(
                     Author = FleetRules.ToText(author),
                     Replaces = known,
                     Domain = self.Domain,
+                    KeepsLinks = known == versionWithSameLinks,
                 };
                 bool isForced = force is true && CommandKinds.IsAgreed(requests.Fleet, Command.KindOneofCase.ForceVpnConfiguration);
                 await SendAsync(draft, set, isForced, cancellationToken);
