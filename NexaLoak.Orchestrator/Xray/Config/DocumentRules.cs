@@ -34,7 +34,8 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
         int key = text.IndexOf("PRIVATE KEY-----", StringComparison.Ordinal);
         if (key >= 0)
         {
-            throw new OperatorException($"{source} line {text.AsSpan(0, key).Count('\n') + 1}: {KeyInDocument}");
+            int line = text.AsSpan(0, key).Count('\n') + 1;
+            throw new OperatorException(Message.Of("config_syntax", $"{source} line {line:line}: {KeyInDocument:error}"));
         }
 
         CheckObject(root, "$");
@@ -166,5 +167,6 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
         RegexOptions.IgnoreCase)]
     private static partial Regex Client();
 
-    private OperatorException Error(string path, string causeAndRemedy) => new($"{source} line {lines.Find(path)}, {path}: {causeAndRemedy}");
+    private OperatorException Error(string path, string causeAndRemedy) =>
+        new(Message.Of("config_setting", $"{source} line {lines.Find(path):line}, {path:path}: {causeAndRemedy:error}"));
 }

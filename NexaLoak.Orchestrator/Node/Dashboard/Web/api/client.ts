@@ -15,8 +15,12 @@ export interface CallOptions {
 
 /** A failed request, with a message for the operator. The status is 0 if there was no response. */
 export class ApiError extends Error {
-  constructor(message: string, readonly status = 0, options?: ErrorOptions) {
+  /** The line of the sent text that the error is about. */
+  readonly line: number | undefined;
+
+  constructor(message: string, readonly status = 0, options?: ErrorOptions & { problem?: Problem }) {
     super(message, options);
+    this.line = Number(options?.problem?.message?.args?.line?.text) || undefined;
   }
 }
 
@@ -63,7 +67,7 @@ export async function call<R extends Route>(route: R, request: RequestOf<R>, opt
   const json: unknown = content.type.includes("json") ? JSON.parse(await content.text()) : undefined;
   if (response.ok && json) return json as ResponseOf<R>;
   throw new ApiError(json ? describe(json as Problem) : t("The server answered {status}. Try again.", { status: response.status }),
-    response.status);
+    response.status, { problem: json as Problem | undefined });
 }
 
 async function send(url: string, init: RequestInit): Promise<{ response: Response; content: Blob }> {

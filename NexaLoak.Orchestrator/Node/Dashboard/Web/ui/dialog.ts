@@ -16,6 +16,8 @@ export interface Step {
   isAutomatic?: boolean;
   /** Returns the next step, or nothing to close the dialog. After an error, the form keeps its input. */
   submit?: (values: Values) => Promise<Step | undefined>;
+  /** Points at the input that an error is about. */
+  onError?: (error: unknown) => void;
 }
 
 const dialog = byId("question") as HTMLDialogElement;
@@ -41,6 +43,7 @@ export function openDialog(step: Step, previous?: HTMLFormElement): void {
     send.disabled = true;
     problem.textContent = "";
     progress.textContent = t("Please wait…");
+    let failure: unknown;
     try {
       const next = await submit(new Values(form, initial));
       // A preview that arrives late must not reopen the dialog, or replace another one. A result may be the only copy of a token.
@@ -50,11 +53,13 @@ export function openDialog(step: Step, previous?: HTMLFormElement): void {
     } catch (error) {
       problem.append(make("span", {}, withAdvice(messageOf(error))));
       if (!isShown() && !isAutomatic) say(messageOf(error));
+      failure = error;
     } finally {
       progress.textContent = "";
       send.disabled = false;
       if (isShown()) send.focus();
     }
+    if (failure && isShown()) step.onError?.(failure);
   });
 
   show(form);

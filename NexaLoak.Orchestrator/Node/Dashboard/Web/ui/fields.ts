@@ -23,8 +23,12 @@ export class Values {
   }
 
   text(name: string): string {
+    return this.untrimmed(name).trim();
+  }
+
+  untrimmed(name: string): string {
     const value = this.data.get(name);
-    return typeof value === "string" ? value.trim() : "";
+    return typeof value === "string" ? value : "";
   }
 
   optional(name: string): string | undefined {
@@ -54,7 +58,7 @@ export class Values {
   }
 }
 
-const plainText = { dir: "auto", autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
+export const plainText = { dir: "auto", autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
 
 const labeled = (label: string, control: Child, hint?: string) =>
   make("label", {}, make("span", {}, label), control, hint && make("small", {}, hint));

@@ -34,11 +34,12 @@ export interface Task<R extends Route> {
   verify?: () => Promise<void>;
   /** Returns a notification, or a result to keep on the screen. */
   done?: (response: ResponseOf<R>, values: Values) => string | Step;
+  onError?: Step["onError"];
 }
 
 /** Opens the dialog of a task, or asks for a login that may perform it. */
 export function ask<R extends Route>(task: Task<R>): void {
-  const { title, content, confirm, danger, preview } = task;
+  const { title, content, confirm, danger, preview, onError } = task;
   if (!may(task.scope)) {
     askForToken(t("This action needs a login with the scope {scope}.", { scope: task.scope }));
     return;
@@ -85,7 +86,7 @@ export function ask<R extends Route>(task: Task<R>): void {
     return undefined;
   }
 
-  if (!preview || task.previewsOnlyRisks) return openDialog({ title, content, confirm, danger, submit: start });
+  if (!preview || task.previewsOnlyRisks) return openDialog({ title, content, confirm, danger, submit: start, onError });
   const fields = make("div", { class: "fields" }, content);
-  openDialog({ title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: start });
+  openDialog({ title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: start, onError });
 }

@@ -1,4 +1,4 @@
-import { call } from "../api/client.js";
+import { ApiError, call } from "../api/client.js";
 import type { Fleet } from "../api/live.js";
 import { load } from "../api/resources.js";
 import type { VpnFeature, VpnInbound, VpnTemplate, VpnTemplateUpdate } from "../api/schema.js";
@@ -6,8 +6,9 @@ import { may } from "../api/session.js";
 import { withServerLinks } from "../servers/state.js";
 import { english } from "../texts/messages.js";
 import { language, t } from "../texts/translate.js";
+import { codeEditor } from "../ui/codeEditor.js";
 import { type Child, make } from "../ui/dom.js";
-import { dropdown, field, textArea } from "../ui/fields.js";
+import { dropdown, field } from "../ui/fields.js";
 import { moment } from "../ui/format.js";
 import { withIcon } from "../ui/icons.js";
 import { forceFor, impactPreview } from "../ui/impact.js";
@@ -56,22 +57,27 @@ export const applyPreset = () => ask({
   done: ({ template }) => started(template),
 });
 
-export const editText = (opened?: VpnTemplate) => ask({
-  route: "PUT /vpn/template",
-  scope: "admin",
-  title: t("Edit the VPN config"),
-  content: textArea(t("Xray or V2Ray config"), "content", opened?.content ?? ""),
-  isEditor: true,
-  confirm: t("Roll out"),
-  request: (values, previewed) => ({ content: values.text("content"), ...forceFor(previewed?.impact) }),
-  preview: async update => {
-    const preview = previewTemplate(update);
-    const isOvertaken = opened && (await call("GET /vpn/template", {})).content !== opened.content;
-    const warning = paragraph(t("The config has changed since you opened it. Your text replaces that change."), "needs-you");
-    return isOvertaken ? { content: [warning, preview.content], danger: true } : preview;
-  },
-  done: started,
-});
+export function editText(opened?: VpnTemplate): void {
+  const editor = codeEditor(t("Xray or V2Ray config"), "content", opened?.content ?? "");
+  ask({
+    route: "PUT /vpn/template",
+    scope: "admin",
+    title: t("Edit the VPN config"),
+    content: editor.field,
+    isEditor: true,
+    confirm: t("Roll out"),
+    // The server must count the same lines as the editor.
+    request: (values, previewed) => ({ content: values.untrimmed("content"), ...forceFor(previewed?.impact) }),
+    preview: async update => {
+      const preview = previewTemplate(update);
+      const isOvertaken = opened && (await call("GET /vpn/template", {})).content !== opened.content;
+      const warning = paragraph(t("The config has changed since you opened it. Your text replaces that change."), "needs-you");
+      return isOvertaken ? { content: [warning, preview.content], danger: true } : preview;
+    },
+    done: started,
+    onError: error => error instanceof ApiError && error.line && editor.goTo(error.line),
+  });
+}
 
 export function started({ changed }: { changed: boolean }): string {
   go("#vpn", "replaceState");
