@@ -19,6 +19,16 @@ internal sealed record ServerTrafficHistory(
     [property: Description("Traffic to users.")] TrafficSeries HourlyDownload
 );
 
+internal sealed record TrafficByServer(
+    [property: Description("When the count began. Null if there is no traffic.")] DateTimeOffset? Since,
+    [property: Description("The busiest first.")] IReadOnlyList<ServerBytes> Servers
+);
+
+internal sealed record ServerBytes(
+    [property: Description("Null for the sum of all removed servers.")] string? Server,
+    [property: Description("The users' upload plus download.")] ulong Bytes
+);
+
 internal sealed record UserTrafficResponse(string Name, TrafficSeries Daily);
 
 internal sealed record TrafficSeries(
@@ -30,5 +40,6 @@ internal sealed record TrafficSeries(
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(PageRequest))]
 [JsonSerializable(typeof(TrafficResponse))]
+[JsonSerializable(typeof(TrafficByServer))]
 [JsonSerializable(typeof(Page<UserTrafficResponse>))]
 internal sealed partial class TrafficJson : JsonSerializerContext;

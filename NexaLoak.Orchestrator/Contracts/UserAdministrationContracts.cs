@@ -88,7 +88,8 @@ internal sealed record UserUsageResponse(
     string Name,
     DateTimeOffset? LastSeenAt,
     ulong TotalBytes,
-    [property: Description("The last 30 days, the oldest first.")] IReadOnlyList<DailyUsage> Days
+    [property: Description("The last 30 days, the oldest first.")] IReadOnlyList<DailyUsage> Days,
+    [property: Description("The busiest servers, at most 8, in the user's last quota period with traffic.")] TrafficByServer ByServer
 );
 
 internal sealed record DailyUsage(

@@ -150,6 +150,9 @@ internal sealed record UserResponse(
     [Description("Subscription URLs, then connection URIs. Null in lists, and empty in a dry run.")]
     public IReadOnlyList<string>? Links { get; init; }
 
+    [Description("What each connection URI in links is. Null in lists, and empty in a dry run.")]
+    public IReadOnlyList<LinkDetails>? LinkDetails { get; init; }
+
     [Description("Whether the user had traffic in the last 90 seconds.")]
     public bool Online { get; init; }
 
@@ -185,6 +188,12 @@ internal sealed record UserResponse(
     )]
     public IReadOnlyDictionary<string, string>? Credentials { get; init; }
 }
+
+internal sealed record LinkDetails(
+    [property: Description("An index into the user's links.")] int Link,
+    [property: Description("Such as 'vless, tcp, reality, port 443'.")] string Summary,
+    [property: Description("The apps that can use it, the best first.")] IReadOnlyList<string> Apps
+);
 
 /// <summary>How many users need the seller's attention. Disabled users count in none of the groups.</summary>
 internal sealed record UserAttentionResponse(

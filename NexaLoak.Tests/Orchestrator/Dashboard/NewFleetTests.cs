@@ -105,12 +105,13 @@ public sealed class NewFleetTests
     private async Task ImportAsync()
     {
         string table = Path.Combine(_files, "users.csv");
-        await File.WriteAllTextAsync(table, $"name,note\n{Markup},{Markup}\nboris,\n");
+        await File.WriteAllTextAsync(table, $"name,note,expires,onHold,quota\n{Markup},{Markup}\nboris,,30d,yes,50GB\n");
         await _page.GoAsync("users");
         await _page.TapAsync("Import");
         await _page.AttachAsync("File", table);
         await _page.TapAsync("Preview");
         await _page.ShowsAsync("Nothing has been changed yet.");
+        await _page.ShowsAsync("boris\nExpires: 30 days after first use. Quota: 50 GB.");
         await _page.InspectAsync("import");
         Assert.That(_fleet.State.Users.Users, Is.Empty);
         await _page.TapAsync("Import");

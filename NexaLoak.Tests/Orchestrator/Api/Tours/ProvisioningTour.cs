@@ -136,6 +136,7 @@ internal sealed class ProvisioningTour : ITour
         yield return new(SpeedOperations.Run, """{ "name": "n1", "url": "file" }""", Invalid) { IsDryRunOnly = true };
         yield return new(SpeedOperations.List) { Contains = "\"total\":0" };
         yield return new(TrafficOperations.Get);
+        yield return new(TrafficOperations.GetMonth);
         yield return new(TrafficOperations.ListUsers);
         yield return new(EdgeOperations.ListBackends, Error: Conflict);
         yield return new(EngineOperations.Pin, """{ "name": "4.34.0" }""", NotFound);

@@ -151,6 +151,7 @@ export type Operations = {
     validDays?: number | null; requestsPerSecond?: number | null }; response: Token };
   "DELETE /tokens/{name}": { scope: "admin"; request: { name: string }; response: Removed };
   "GET /traffic": { scope: "users"; request: Record<string, never>; response: Traffic };
+  "GET /traffic/month": { scope: "read"; request: Record<string, never>; response: TrafficByServer };
   "GET /traffic/users": { scope: "users"; request: { limit?: number; cursor?: string }; response: UserTrafficPage };
   "GET /upgrade": { scope: "read"; request: Record<string, never>; response: Upgrade };
   "POST /upgrade": { scope: "admin"; request: { version: string; architecture: string }; response: Upgrade };
@@ -335,6 +336,7 @@ export type Inbounds = { inbounds: ReadonlyArray<InboundStatus>; isChanging: boo
 export type Incident = { number: number; occurredAt: string; kind: string; server: string; address: string; note: string | null };
 export type IncidentPage = { items: ReadonlyArray<Incident>; total: number; nextCursor: string | null };
 export type JoinToken = { token: string | null; name: string | null; address: string | null; expiresAt: string; command: string | null };
+export type LinkDetails = { link: number; summary: string; apps: ReadonlyArray<string> };
 export type LinkTest = { results: ReadonlyArray<string> };
 export type LiveAnnouncement = { number: number; at: string; text: string };
 export type LiveBan = { server: string; reach: string; since: string | null; evidence: string };
@@ -448,6 +450,7 @@ export type Server = { name: string; address: string | null; ipv6Address: string
     reachableFrom: ReadonlyArray<string>; unreachableFrom: ReadonlyArray<string>; blockedFrom: ReadonlyArray<string> | null;
     entry: boolean | null; title: string | null };
 export type ServerAddressList = { servers: ReadonlyArray<NamedAddress> };
+export type ServerBytes = { server: string | null; bytes: number };
 export type ServerConfirmation = { all: boolean; confirmed: ReadonlyArray<string> };
 export type ServerLocation = { name: string; title: string | null; country: string | null; countryFromConfig: boolean };
 export type ServerLog = { name: string; lines: ReadonlyArray<string> };
@@ -470,6 +473,7 @@ export type Token = { name: string; scopes: ReadonlyArray<"read" | "operate" | "
     expiresAt: string | null; requestsPerSecond: number; token: string | null };
 export type TokenPage = { items: ReadonlyArray<Token>; total: number; nextCursor: string | null };
 export type Traffic = { totals: TrafficTotals; crashes: number; bans: number; servers: ReadonlyArray<ServerTrafficHistory> };
+export type TrafficByServer = { since: string | null; servers: ReadonlyArray<ServerBytes> };
 export type TrafficSeries = { newestAt: string | null; bytes: ReadonlyArray<number> };
 export type TrafficTotals = { onlineUsers: number; lastDayBytes: number; lastWeekBytes: number; last30DaysBytes: number };
 export type Upgrade = { state: "none" | "running" | "failed" | "awaiting_finish"; version: string | null; startedAt: string | null;
@@ -480,10 +484,10 @@ export type User = { name: string; uuid: string | null; state: "active" | "disab
     maxDevices: number | null; connectedDevices: number | null; uploadBytes: number; downloadBytes: number; quotaBytes: number | null;
     resetDays: number | null; resetsAt: string | null; lastSeenAt: string | null; note: string; subscriptionUrl: string | null;
     subscriptionToken: string | null; subscriptionProblem: string | null; linkWarning: string | null; linkProblem: string | null;
-    connectionProblems: ReadonlyArray<Message> | null; impact: AccessImpact | null; links: ReadonlyArray<string> | null; online: boolean;
-    refusedDevices: number; deviceWarnings: ReadonlyArray<Message> | null; lastFetchAt: string | null; lastFetchApp: string | null;
-    topUpBytes: number; resetDayOfMonth: number | null; vmessId: string | null; trojanPassword: string | null;
-    shadowsocksPassword: string | null; credentials: { [name: string]: string } | null };
+    connectionProblems: ReadonlyArray<Message> | null; impact: AccessImpact | null; links: ReadonlyArray<string> | null;
+    linkDetails: ReadonlyArray<LinkDetails> | null; online: boolean; refusedDevices: number; deviceWarnings: ReadonlyArray<Message> | null;
+    lastFetchAt: string | null; lastFetchApp: string | null; topUpBytes: number; resetDayOfMonth: number | null; vmessId: string | null;
+    trojanPassword: string | null; shadowsocksPassword: string | null; credentials: { [name: string]: string } | null };
 export type UserAttention = { expired: number; quotaExceeded: number; expiring: number; lowOnData: number };
 export type UserDevice = { id: string; model: string | null; app: string | null; createdAt: string; lastFetchAt: string;
     admitted: boolean };
@@ -494,7 +498,8 @@ export type UserImport = { total: number; imported: number; updated: number; ski
 export type UserPage = { items: ReadonlyArray<User>; total: number; nextCursor: string | null };
 export type UserTraffic = { name: string; daily: TrafficSeries };
 export type UserTrafficPage = { items: ReadonlyArray<UserTraffic>; total: number; nextCursor: string | null };
-export type UserUsage = { name: string; lastSeenAt: string | null; totalBytes: number; days: ReadonlyArray<DailyUsage> };
+export type UserUsage = { name: string; lastSeenAt: string | null; totalBytes: number; days: ReadonlyArray<DailyUsage>;
+    byServer: TrafficByServer };
 export type VerdictMessages = { headline: Message; doing: Message; you: Message };
 export type VpnConfig = { content: string };
 export type VpnFeature = { works: boolean; detail: string | null };

@@ -11,6 +11,7 @@ import { cloudsCard } from "./clouds.js";
 import { containmentCard } from "./containment.js";
 import { dnsCard } from "./dns.js";
 import { meshCard } from "./mesh.js";
+import { monthCard } from "./month.js";
 import { observersCard } from "./observers.js";
 import { serverTable } from "./table.js";
 
@@ -19,7 +20,7 @@ export const serversPage = (fleet: Fleet): Child => [
     button(`${t("Set addresses")}…`, () => setAddresses(fleet.servers)),
     button(t("Add your own server…"), addOwnServer, { class: "strong" })),
   columns(
-    [card("servers", t("Fleet"), votes(fleet), serverTable(fleet)), cloudsCard(fleet), meshCard(fleet)],
+    [card("servers", t("Fleet"), votes(fleet), serverTable(fleet)), monthCard(), cloudsCard(fleet), meshCard(fleet)],
     [bansCard(fleet), observersCard(), containmentCard(), dnsCard(fleet)]),
 ];
 

@@ -11,6 +11,7 @@ import { actions, button, card, columns, details, facts, isolated, note, pageHea
 import { serverActions } from "./actions.js";
 import { sparesCard } from "./addresses.js";
 import { banText } from "./bans.js";
+import { monthOf } from "./month.js";
 import { measurementsOf, stateBadge, stateReason } from "./state.js";
 import { roleText } from "./table.js";
 
@@ -57,6 +58,7 @@ function serverFacts(server: LiveServerStatus): Child {
       ["CPU", processor != null && percent(processor)],
       [t("Memory"), memory != null && percent(memory)],
       [t("Traffic"), megabitsPerSecond != null && rate(megabitsPerSecond)],
+      [t("Traffic this month"), monthOf(server.id)],
       [t("Latency"), responseMs != null && milliseconds(responseMs)],
     ]),
     server.term !== null && details(t("Details"), paragraph(english(`Raft term ${server.term}, log index ${server.logIndex}`))),

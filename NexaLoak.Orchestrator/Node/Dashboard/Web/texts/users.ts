@@ -185,6 +185,7 @@ export const users = {
   "over quota": ["лимит исчерпан", "اتمام حجم", "超出配额"],
   "Overwrite them": ["Перезаписать", "بازنویسی شوند", "覆盖"],
   "Previous": ["Назад", "قبلی", "上一页"],
+  "Read from the table": ["Прочитано из таблицы", "خوانده‌شده از جدول", "从表格读取的内容"],
   "Recently seen": ["Недавно в сети", "تازه‌ترین اتصال", "最近在线"],
   "Recommended: the app keeps its list of servers up to date": [
     "Рекомендуется: приложение само обновляет список серверов",
@@ -205,6 +206,7 @@ export const users = {
   "Search": ["Поиск", "جستجو", "搜索"],
   "Select this page": ["Выбрать страницу", "انتخاب این صفحه", "选择本页"],
   "Select {name}": ["Выбрать {name}", "انتخاب {name}", "选择 {name}"],
+  "Servers used": ["Использованные серверы", "سرورهای استفاده‌شده", "使用过的服务器"],
   "Shadowsocks password": ["Пароль Shadowsocks", "گذرواژهٔ Shadowsocks", "Shadowsocks 密码"],
   "Shorten": ["Сократить", "کاهش مدت", "缩短"],
   "Show": ["Показать", "نمایش", "显示"],
@@ -302,6 +304,7 @@ export const users = {
     "{action}: {count} کاربر",
     "{action}：{count} 个用户",
   ],
+  "{count:# device|# devices}": ["{count:# устройство|# устройства|# устройств}", "{count} دستگاه", "{count} 台设备"],
   "{count} more refused": ["отклонено ещё {count}", "{count} دستگاه دیگر رد شد", "另有 {count} 个被拒绝"],
   "{first}–{last} of {total}": ["{first}–{last}, всего {total}", "{first} تا {last} از {total}", "第 {first}–{last} 个，共 {total}"],
   "{size} in the last {count:# day|# days}": [

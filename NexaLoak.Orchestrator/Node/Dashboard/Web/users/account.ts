@@ -1,5 +1,6 @@
 import { load } from "../api/resources.js";
 import type { User, UserUsage } from "../api/schema.js";
+import { trafficByServer } from "../servers/month.js";
 import { translated } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
@@ -9,7 +10,7 @@ import {
   actions, bar, card, cell, code, columns, facts, isolated, loaded, note, pageHeader, paragraph, table,
 } from "../ui/widgets.js";
 import { userActions } from "./actions.js";
-import { expiryText, stateBadge, usageText } from "./describe.js";
+import { expiryText, scheduleText, stateBadge, usageText } from "./describe.js";
 import { devicesCard } from "./devices.js";
 import { linksCard } from "./links.js";
 
@@ -28,6 +29,7 @@ export function accountPage(name: string): Child {
       ], [
         card("account", t("Account"), null, terms(user)),
         card("usage", t("Usage by day"), null, loaded(usage, dailyUsage)),
+        card("used-servers", t("Servers used"), null, loaded(usage, ({ byServer }) => trafficByServer(byServer))),
       ]),
     ]),
   ];
@@ -47,9 +49,7 @@ const activity = (user: User) => facts([
 ]);
 
 function terms(user: User): HTMLElement {
-  const schedule = user.resetDayOfMonth
-    ? t("monthly on day {day}", { day: user.resetDayOfMonth })
-    : user.resetDays ? t("every {count:# day|# days}", { count: user.resetDays }) : null;
+  const schedule = scheduleText(user);
   return facts([
     [t("Used"), usageText(user)],
     [t("For this period only"), user.topUpBytes > 0 && bytes(user.topUpBytes)],

@@ -28,7 +28,13 @@ export const usageText = (user: User) =>
 export const lastDay = (time: string) => new Date(Date.parse(time) - 1).toISOString().slice(0, 10);
 export const exactExpiry = (time: string) => Date.parse(time) % 86400000 === 0 ? lastDay(time) : plainUtcTime(time);
 
-export function expiryText(user: User, format = exactExpiry): string {
+export const devicesText = (count: number) => t("{count:# device|# devices}", { count });
+
+export const scheduleText = ({ resetDays, resetDayOfMonth }: Pick<User, "resetDays" | "resetDayOfMonth">) => resetDayOfMonth
+  ? t("monthly on day {day}", { day: resetDayOfMonth })
+  : resetDays ? t("every {count:# day|# days}", { count: resetDays }) : null;
+
+export function expiryText(user: Pick<User, "expiresAt" | "holdSeconds">, format = exactExpiry): string {
   if (user.holdSeconds) return t("{time} after first use", { time: duration(user.holdSeconds) });
   if (!user.expiresAt) return t("never");
   return isolate(format(user.expiresAt)) + (language === "fa" ? ` (${solarDay.format(Date.parse(user.expiresAt) - 1)})` : "");
@@ -40,5 +46,5 @@ export const resultText = (user: User) =>
     ? limitsText(user)
     : `${limitsText(user)} ${t("The user cannot connect: {state}.", { state: states[user.state][2] })}`;
 
-export const limitsText = (user: User) =>
+export const limitsText = (user: Pick<User, "expiresAt" | "holdSeconds" | "quotaBytes">) =>
   t("Expires: {expiry}. Quota: {quota}.", { expiry: expiryText(user), quota: user.quotaBytes ? bytes(user.quotaBytes) : t("unlimited") });

@@ -1,9 +1,10 @@
 import { load } from "../api/resources.js";
 import type { User } from "../api/schema.js";
+import { english } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { type Child, make, redraw } from "../ui/dom.js";
 import { qrCode } from "../ui/qr.js";
-import { button, card, copyable, hint, isolated, loaded, note, remarks } from "../ui/widgets.js";
+import { button, card, copyable, hint, loaded, note, remarks } from "../ui/widgets.js";
 
 /** The link whose QR code is shown, unless that is the first. */
 let chosen: string | undefined;
@@ -18,7 +19,7 @@ export function linksCard(user: User): HTMLElement {
   const links = user.links ?? [];
   const shown = Math.max(0, links.findIndex(link => link === chosen));
   const item = (link: string, index: number) => make("li", {},
-    make("div", { class: "toolbar" }, make("b", {}, labelOf(user, link)),
+    make("div", { class: "toolbar" }, make("b", {}, labelOf(user, index)),
       index !== shown && button(t("QR code"), () => choose(link))),
     index === shown && picture(user, link, index),
     copyable(link, link === user.subscriptionUrl ? t("Copy subscription") : t("Copy")));
@@ -29,10 +30,10 @@ export function linksCard(user: User): HTMLElement {
     make("ul", { class: "links" }, links.map(item)));
 }
 
-function labelOf(user: User, link: string): Child {
-  if (link === user.subscriptionUrl) return [t("Subscription"), note(t("Recommended: the app keeps its list of servers up to date"))];
-  const [protocol = ""] = link.split(":");
-  return [t("Single link"), note(isolated([protocol.toUpperCase(), /[?&]type=(\w+)/.exec(link)?.[1]].filter(Boolean).join(" · ")))];
+function labelOf(user: User, index: number): Child {
+  const details = user.linkDetails?.find(one => one.link === index);
+  if (!details) return [t("Subscription"), note(t("Recommended: the app keeps its list of servers up to date"))];
+  return [t("Single link"), note(english(details.summary)), note(t("Apps: {apps}", { apps: details.apps.join(", ") || t("none") }))];
 }
 
 const picture = ({ name }: User, link: string, index: number) =>

@@ -1,11 +1,12 @@
-import type { ImportedUser, UserImport } from "../api/schema.js";
+import type { ImportedUser, ImportedValues, UserImport } from "../api/schema.js";
 import { english } from "../texts/messages.js";
-import { t } from "../texts/translate.js";
-import type { Child } from "../ui/dom.js";
+import { isolate, t } from "../texts/translate.js";
+import { type Child, make } from "../ui/dom.js";
 import { checkbox, dropdown, field } from "../ui/fields.js";
-import { number } from "../ui/format.js";
+import { bytes, number } from "../ui/format.js";
 import { ask } from "../ui/task.js";
 import { details, facts, hint, isolated, note, paragraph, remarks, rows, save } from "../ui/widgets.js";
+import { devicesText, limitsText, scheduleText } from "./describe.js";
 
 const maxListed = 200;
 const results: Record<ImportedUser["result"], string> = {
@@ -48,6 +49,7 @@ export const importUsers = () => ask({
 
 function report({ users, total, imported, updated, skipped, complete, warnings }: UserImport): Child {
   const remarkable = users.filter(user => user.result === "skipped" || user.lost.length + user.notes.length > 0);
+  const read = users.flatMap(({ name, read }) => read ? [[[isolated(name), note(rowText(read))]] as const] : []);
   return [
     facts([
       [t("In the file"), number(total)],
@@ -57,12 +59,27 @@ function report({ users, total, imported, updated, skipped, complete, warnings }
     ]),
     !complete && paragraph(t("Some users or settings cannot be imported."), "needs-you"),
     remarks(warnings, "handled"),
+    read.length > 0 && [
+      make("h3", {}, t("Read from the table")),
+      make("div", { class: "listing", tabindex: 0 }, rows(read.slice(0, maxListed))),
+      read.length > maxListed && hint(t("and {count} more", { count: read.length - maxListed })),
+    ],
     remarkable.length > 0 && details(t("Details"),
       rows(remarkable.slice(0, maxListed).map(user =>
         [[isolated(user.name), ` · ${results[user.result]}`, [...user.lost, ...user.notes].map(text => note(english(text)))]])),
       remarkable.length > maxListed && hint(t("and {count} more", { count: remarkable.length - maxListed }))),
   ];
 }
+
+const rowText = (row: ImportedValues) => [
+  !row.enabled && t("disabled"),
+  limitsText(row),
+  row.usedBytes > 0 && `${t("Used")}: ${bytes(row.usedBytes)}`,
+  scheduleText(row),
+  row.maxDevices && devicesText(row.maxDevices),
+  row.groups.join(", "),
+  row.note && isolate(row.note),
+].filter(Boolean).join(" · ");
 
 export const exportUsers = () => ask({
   route: "GET /user-exports/csv",

@@ -20,6 +20,15 @@ internal static class TrafficOperations
         (_, context) => ToResponse(context.Fleet.Traffic, context.NowUnixMs)
     );
 
+    public static readonly ApiOperation<EmptyRequest, TrafficByServer> GetMonth = new(
+        Json,
+        "getMonthTraffic",
+        "GET /traffic/month",
+        Scopes.Read,
+        "Show each server's traffic in this calendar month, in UTC, for at most 30 days.",
+        (_, context) => ServerShares.ThisMonth(context.Fleet.Traffic, context.NowUnixMs)
+    );
+
     public static readonly ApiOperation<PageRequest, Page<UserTrafficResponse>> ListUsers = new(
         Json,
         "listUserTraffic",
@@ -30,7 +39,7 @@ internal static class TrafficOperations
     );
 
     /// <summary>Adds the routes.</summary>
-    public static void MapTraffic(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, ListUsers);
+    public static void MapTraffic(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, GetMonth, ListUsers);
 
     private static Page<UserTrafficResponse> ListUserTraffic(PageRequest request, RequestContext context)
     {

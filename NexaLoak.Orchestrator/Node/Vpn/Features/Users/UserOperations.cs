@@ -83,7 +83,7 @@ internal static class UserOperations
         "getUserUsage",
         "GET /users/{name}/usage",
         Scopes.Users,
-        "Show a user's traffic by day.",
+        "Show a user's traffic by day and by server.",
         (request, context) => UserQueries.Usage(request.Name, context.Fleet, context.NowUnixMs)
     );
 

@@ -12,6 +12,7 @@ using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Links;
+using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -41,6 +42,7 @@ internal sealed class UserService(
             SubscriptionToken = null,
             SubscriptionUrl = null,
             Links = [],
+            LinkDetails = [],
             ConnectionProblems = null,
         };
 
@@ -78,6 +80,10 @@ internal sealed class UserService(
         // Each served name has a subscription URL, so that a censor cannot block all at once.
         SubscriptionPort port = FindSubscriptionPort(fleet);
         string[] subscriptions = port.Port is null || servers.Length == 0 ? [] : [.. names.Select(name => port.UrlOf(user, name))];
+        ClientServer[] linked =
+        [
+            .. servers.Concat(EntryLinks.Of(fleet, servers, user.Number)).Where(one => ClientLinks.Of(one).Length > 0),
+        ];
         response = response.WithProtocolCredentials(user) with
         {
             Uuid = user.Id,
@@ -86,11 +92,8 @@ internal sealed class UserService(
             SubscriptionUrl = subscriptions.FirstOrDefault(),
             LinkWarning = check.WarnOfRollout(fleet, user),
             LinkProblem = servers.Length > 0 ? null : AccessOffer.Of(check.Stable(fleet))?.WhyNoLink(user),
-            Links =
-            [
-                .. subscriptions,
-                .. servers.Concat(EntryLinks.Of(fleet, servers, user.Number)).Select(ClientLinks.Of).Where(link => link.Length > 0),
-            ],
+            Links = [.. subscriptions, .. linked.Select(ClientLinks.Of)],
+            LinkDetails = [.. linked.Select((server, index) => DetailsOf(server, subscriptions.Length + index))],
         };
         return response with { ConnectionProblems = [.. UserDiagnosis.Of(response, fleet, time.GetUtcNow().ToUnixTimeMilliseconds())] };
     }
@@ -244,6 +247,9 @@ internal sealed class UserService(
         await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { user.Name } } }, cancellationToken);
         return new RemovedUserResponse(user.Name, UnmanagedAccess.WarnOf(requests.Fleet, [user]));
     }
+
+    private static LinkDetails DetailsOf(ClientServer server, int link) =>
+        new(link, InboundReport.Summary(server), [.. ClientApps.For(system: null, [server]).Select(app => app.Name)]);
 
     private static string ReadName(string typed)
     {

@@ -39,6 +39,12 @@ internal static class UserQueries
             from day in Enumerable.Range(first, UserTraffic.MostDays)
             let date = Timestamp.Of(day * TimeSpan.MillisecondsPerDay).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)
             select new DailyUsage(date, history.Since(day) - history.Since(day + 1));
-        return new UserUsageResponse(user.Name, Timestamp.OrNull(traffic.SeenUnixMs), history.Since(first), [.. days]);
+        return new UserUsageResponse(
+            user.Name,
+            Timestamp.OrNull(traffic.SeenUnixMs),
+            history.Since(first),
+            [.. days],
+            ServerShares.Of(user, fleet)
+        );
     }
 }
