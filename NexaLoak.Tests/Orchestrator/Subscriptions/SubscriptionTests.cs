@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.IO.Compression;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
@@ -45,6 +46,12 @@ internal sealed class SubscriptionTests : VpnNodeTests
         Assert.That(await keptAlive.GetStringAsync($"{path}/clash"), Does.Contain("proxy-groups"));
         Assert.That(await keptAlive.GetStringAsync($"/a/b/json{path}"), Does.Contain("outbounds"));
         Assert.That(await keptAlive.GetStringAsync("/about"), Is.EqualTo("the website at /about"));
+
+        using var withGzip = new HttpRequestMessage(HttpMethod.Get, $"{path}/clash") { Headers = { { "Accept-Encoding", "gzip" } } };
+        using HttpResponseMessage packed = await keptAlive.SendAsync(withGzip);
+        using var unpacked = new StreamReader(new GZipStream(await packed.Content.ReadAsStreamAsync(), CompressionMode.Decompress));
+        Assert.That(await unpacked.ReadToEndAsync(), Does.Contain("proxy-groups"));
+        Assert.That((packed.Content.Headers.ContentEncoding.Single(), packed.Headers.ConnectionClose), Is.EqualTo(("gzip", true)));
 
         await RunAsync("users", "edit", "anna", "--off");
         await Eventually.HoldsAsync(

@@ -80,6 +80,25 @@ internal sealed class SiteServerTests
     }
 
     [Test]
+    public async Task A_compressed_subscription_passes_unchanged_and_ends_its_connection()
+    {
+        using var files = new SiteFiles();
+        await using WebApplication site = await StartAsync(files, "{}");
+        using var gate = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        gate.Bind(new UnixDomainSocketEndPoint(files.Server.GateSocket));
+        gate.Listen();
+        using HttpClient visitor = files.Visitor();
+        visitor.DefaultRequestHeaders.AcceptEncoding.ParseAdd("gzip");
+
+        Task<HttpResponseMessage> request = visitor.GetAsync("/token");
+
+        Assert.That(await AnswerAsync(gate, "200 OK\r\ncontent-encoding: gzip"), Does.Contain("|Accept-Encoding: gzip|"));
+        using HttpResponseMessage response = await request;
+        Assert.That(response.Content.Headers.ContentEncoding, Is.EqualTo(["gzip"]));
+        Assert.That((await response.Content.ReadAsStringAsync(), response.Headers.ConnectionClose), Is.EqualTo(("links", true)));
+    }
+
+    [Test]
     public void The_built_in_page_differs_between_fleets_and_the_operators_replaces_it()
     {
         var atAnotherServer = Home("a", "");

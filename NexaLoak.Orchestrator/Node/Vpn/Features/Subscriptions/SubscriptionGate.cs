@@ -139,6 +139,8 @@ internal sealed partial class SubscriptionGate(
             return null;
         }
 
+        // A freeze counts the bytes of the whole connection, so a second subscription needs a new one. The site ends its visitor's.
+        request = request with { KeepsAlive = request.KeepsAlive && (line.IsFromSite || !request.AcceptsGzip) };
         await AnswerAsync(visitor, request, answer ?? NotFound, patience.Token);
         return request.KeepsAlive ? line : null;
     }
@@ -202,9 +204,12 @@ internal sealed partial class SubscriptionGate(
     private async Task AnswerAsync(Socket visitor, SubscriptionRequest request, Subscription answer, CancellationToken cancellationToken)
     {
         byte[] body = Encoding.UTF8.GetBytes(answer.Body);
+        bool isCompressed = request.AcceptsGzip && body.Length > 0;
+        body = isCompressed ? Gzip.Compress(body) : body;
         var head = new StringBuilder();
         head.Append(CultureInfo.InvariantCulture, $"HTTP/1.1 {answer.Status} {ReasonPhrases.GetReasonPhrase(answer.Status)}\r\n");
         head.Append(CultureInfo.InvariantCulture, $"date: {Time.GetUtcNow():R}\r\ncontent-type: {answer.ContentType}\r\ncontent-length: {body.Length}\r\n");
+        head.Append(isCompressed ? "content-encoding: gzip\r\nvary: accept-encoding\r\n" : "");
         head.Append(request.KeepsAlive ? "" : "connection: close\r\n");
         foreach ((string name, string value) in answer.Headers)
         {

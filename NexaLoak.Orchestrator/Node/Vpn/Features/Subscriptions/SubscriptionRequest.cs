@@ -17,6 +17,9 @@ internal sealed record SubscriptionRequest(bool IsHead, IReadOnlyList<Subscripti
     /// <summary>Whether the connection can take another request after this one.</summary>
     public bool KeepsAlive { get; init; }
 
+    /// <summary>Whether the client can read a compressed response.</summary>
+    public bool AcceptsGzip { get; init; }
+
     /// <summary>The <see cref="SubscriptionPath.DirectoryOf"/> its path.</summary>
     public string Directory { get; init; } = "";
 
@@ -57,6 +60,7 @@ internal sealed record SubscriptionRequest(bool IsHead, IReadOnlyList<Subscripti
         return new SubscriptionRequest(method == "HEAD", [.. readings.Select(one => common with { Token = one.Token, Form = one.Form })])
         {
             KeepsAlive = version == "HTTP/1.1" && !hasMore && !Header(lines, "connection:").Contains("close", StringComparison.OrdinalIgnoreCase),
+            AcceptsGzip = Gzip.IsAcceptedBy(Header(lines, "accept-encoding:")),
             Directory = SubscriptionPath.DirectoryOf(target),
             ForwardedFor = Header(lines, "x-forwarded-for:"),
         };

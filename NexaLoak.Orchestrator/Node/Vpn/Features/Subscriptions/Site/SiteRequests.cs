@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Connections.Features;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Xray.Server;
 
@@ -13,7 +14,15 @@ internal sealed partial class SiteRequests(SiteSettings settings, AdminProxy adm
     private const int MaxLookups = 1_024;
     private const int MaxDecoyConnections = 256;
 
-    private static readonly string[] LookupHeaders = ["Host", "User-Agent", "Accept", "Accept-Language", .. ClientDevice.Headers];
+    private static readonly string[] LookupHeaders =
+    [
+        "Host",
+        "User-Agent",
+        "Accept",
+        "Accept-Encoding",
+        "Accept-Language",
+        .. ClientDevice.Headers,
+    ];
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
@@ -128,6 +137,12 @@ internal sealed partial class SiteRequests(SiteSettings settings, AdminProxy adm
         if (response.StatusCode is HttpStatusCode.NotFound)
         {
             return false;
+        }
+
+        // A freeze counts the bytes of the whole connection, so a second subscription needs a new one.
+        if (response.Content.Headers.ContentEncoding.Count > 0)
+        {
+            context.Features.Get<IConnectionLifetimeNotificationFeature>()?.RequestClose();
         }
 
         await ReverseProxy.CopyAsync(response, context, cancellationToken);
