@@ -56,7 +56,7 @@ public sealed partial class ArchitectureTests
     private static readonly Dictionary<string, string[]> FeatureMayKnow = new()
     {
         ["Features.Alerts"] = ["Features.Access"],
-        ["Features.Bans.Freezes"] = ["Features.Subscriptions", "Features.Vpn"],
+        ["Features.Bans.Freezes"] = ["Features.Subscriptions", "Features.Traffic", "Features.Vpn"],
         ["Features.Dns"] = ["Features.Vpn.Impact"],
         ["Features.Health"] = ["Features.Vpn"],
         ["Features.Mesh"] = ["Compatibility.EtherGuard"],

@@ -21,6 +21,7 @@ internal sealed class FreezeTrackerTests
     private readonly FreezeTracker _tracker;
     private int _port;
     private int _padded;
+    private bool _sharesInbound;
 
     public FreezeTrackerTests() => _tracker = new FreezeTracker(NetworkTable.None, _time);
 
@@ -77,11 +78,63 @@ internal sealed class FreezeTrackerTests
     }
 
     [Test]
-    public void A_working_path_and_a_frozen_path_of_one_address_keep_their_results()
+    public void A_working_inbound_and_a_frozen_one_keep_their_results_with_little_padding()
     {
         Stall();
 
+        Assert.That(Probe(minutes: 24 * 60, Frozen, Free), Is.EqualTo([0, 24 * 60 * RoundsPerMinute]));
+        Assert.That(_padded, Is.LessThan(350), "one test in five minutes, and one in thirty");
+    }
+
+    [Test]
+    public void A_working_SNI_and_a_frozen_one_on_one_inbound_keep_their_results()
+    {
+        _sharesInbound = true;
+        Stall();
+
         Assert.That(Probe(minutes: 60, Frozen, Free), Is.EqualTo([0, 60 * RoundsPerMinute]));
+    }
+
+    [Test]
+    public void A_freeze_that_spreads_to_the_working_inbound_fails_its_probes_after_one_stall()
+    {
+        Stall();
+        Probe(minutes: 90, Frozen, Free);
+
+        Stall();
+
+        Assert.That(Probe(minutes: 10, Frozen, Frozen), Is.EqualTo([0, 0]));
+    }
+
+    [Test]
+    public void The_stall_of_a_connection_that_carries_failed_probes_tests_no_other_inbound()
+    {
+        Stall();
+        Probe(minutes: 90, Free, Frozen);
+
+        _tracker.Update([new TcpConnection(new IPEndPoint(Phone, _port))], _reported);
+
+        Assert.That(_tracker.BeginProbe(new IPEndPoint(Phone, ++_port), "0"), Is.Zero);
+    }
+
+    [Test]
+    public void The_return_to_the_first_inbound_ends_the_suspicion_of_those_that_are_no_longer_probed()
+    {
+        Stall();
+        Probe(minutes: 60, Frozen, Frozen);
+
+        Probe(minutes: 8, Free);
+
+        Assert.That(_tracker.Update([], _reported), Is.False);
+    }
+
+    [Test]
+    public void The_recovery_of_one_inbound_does_not_clear_another()
+    {
+        Stall();
+        Probe(minutes: 60, Frozen, Frozen);
+
+        Assert.That(Probe(minutes: 60, Frozen, Free)[0], Is.Zero);
     }
 
     [TestCase("10.1.0.0/16", ExpectedResult = 0)]
@@ -119,7 +172,7 @@ internal sealed class FreezeTrackerTests
             foreach ((int path, int limit) in limits.Index())
             {
                 var source = new IPEndPoint(Phone, ++_port);
-                int? padding = _tracker.BeginProbe(source);
+                int? padding = _tracker.DependsOnPath(Phone) ? _tracker.BeginProbe(source, _sharesInbound ? "" : $"{path}") : 0;
                 _padded += padding > 0 ? 1 : 0;
                 passed[path] += padding <= limit ? 1 : 0;
                 stalled.AddRange(padding > limit ? [new TcpConnection(source)] : []);

@@ -14,6 +14,7 @@ internal sealed class ProbeRelayTests
     private const string Answer = "HTTP/1.1 204 No Content\r\nServer: site\r\n\r\n";
 
     [TestCase("/generate_204", 3, Answer, ExpectedResult = "HTTP/1.1 204 No Content\r\nPadding: xxx\r\nServer: site\r\n\r\n")]
+    [TestCase("/generate_204?s", 1, Answer, ExpectedResult = "HTTP/1.1 204 No Content\r\nPadding: x\r\nServer: site\r\n\r\n")]
     [TestCase("/generate_204", 0, Answer, ExpectedResult = Answer)]
     [TestCase("/generate_204", null, Answer, ExpectedResult = "")]
     [TestCase("/generate_204", 3, "", ExpectedResult = "")]
@@ -23,9 +24,11 @@ internal sealed class ProbeRelayTests
         using var limit = new CancellationTokenSource(Eventually.Limit);
         using var listener = new TcpListener(IPAddress.Loopback, 0);
         listener.Start();
+        var time = new ManualTimeProvider();
         var relay = new ProbeRelay(
             listener.LocalEndpoint,
-            client => $"{client}" == "[2001:db8::1]:5000" ? padding : 1,
+            client => Task.FromResult($"{client}" == "[2001:db8::1]:5000" ? padding : 1),
+            time,
             NullLogger.Instance
         );
         string request = $"GET {path} HTTP/1.1\r\n\r\n";
@@ -41,6 +44,7 @@ internal sealed class ProbeRelayTests
             await site.GetStream().WriteAsync(Encoding.ASCII.GetBytes(answer), limit.Token);
         }
 
+        await time.AdvanceUntilAsync(() => relaying.IsCompleted, "the relay closes the connection");
         await relaying;
         return await app.ReadToEndAsync(limit.Token);
     }

@@ -37,6 +37,24 @@ public sealed class TrafficMeterTests
     }
 
     [Test]
+    public async Task Padding_counts_for_the_server_but_not_for_the_user()
+    {
+        using var folder = new TempDirectory();
+        VpnSite site = SiteIn(folder);
+        var counter = new EngineCount { Name = Sent.Replace("uplink", "downlink", StringComparison.Ordinal), Value = 33_000 };
+        await using WebApplication engine = await ListenAsync(site, counter);
+        var book = new TrafficBook([], 1, _ => { });
+        using var meter = new TrafficMeter(site, book, new ManualTimeProvider());
+        await meter.BeginAsync();
+
+        meter.Padding.Add(user: 7, 32_000);
+        await meter.ReadAsync(CancellationToken.None);
+
+        TrafficPart part = book.Next(ServerTraffic.None)!.Parts.Single();
+        Assert.That((part.Down, part.UsersDown.Single()), Is.EqualTo((33_000, 1_000)));
+    }
+
+    [Test]
     public async Task An_engine_that_is_ended_serves_nobody_while_its_last_reading_is_saved()
     {
         using var folder = new TempDirectory();

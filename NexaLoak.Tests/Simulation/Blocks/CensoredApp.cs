@@ -97,7 +97,7 @@ internal sealed class CensoredApp(World world, Uri url, int network, IPAddress c
         IPAddress.TryParse(member.Host, out _) ? [member.Host] : world.RecordsOf(member.Host).Select(record => record.Address);
 
     private bool PassesProbe(Member member, string address) =>
-        Connects(member, address) && WatcherOf(member, address)?.Probe(client, IsFrozen(member, address)) is not false;
+        Connects(member, address) && WatcherOf(member, address)?.Probe(client, member.Port, IsFrozen(member, address)) is not false;
 
     private bool Loads(Member member, string address) => Connects(member, address) && !IsFrozen(member, address);
 

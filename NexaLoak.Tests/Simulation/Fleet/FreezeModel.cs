@@ -16,7 +16,7 @@ internal sealed class FreezeModel(FreezeTracker tracker) : IFreezeHost, IDisposa
     public bool IsRelayed { get; private set; }
 
     /// <summary>Whether an app's probe over TCP gets its whole answer.</summary>
-    public bool Probe(IPAddress client, bool isFrozen)
+    public bool Probe(IPAddress client, int port, bool isFrozen)
     {
         if (!IsRelayed)
         {
@@ -24,7 +24,10 @@ internal sealed class FreezeModel(FreezeTracker tracker) : IFreezeHost, IDisposa
         }
 
         var source = new IPEndPoint(client, ++_lastPort);
-        int? padding = _isListening ? tracker.BeginProbe(source) : null;
+        int? padding =
+            !_isListening ? null
+            : tracker.DependsOnPath(client) ? tracker.BeginProbe(source, $"{port}")
+            : 0;
         if (isFrozen && padding > BytesBeforeFreeze)
         {
             Stall(source);

@@ -1,12 +1,20 @@
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Connections;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
 
 /// <summary>This server's kernel and Xray.</summary>
-internal sealed class FreezeHost(FreezeTracker tracker, VpnSite site, ILogger<ProbeRelay> logger) : IFreezeHost
+internal sealed class FreezeHost(
+    FreezeTracker tracker,
+    IServiceProvider services,
+    VpnSite site,
+    TimeProvider time,
+    ILogger<ProbeRelay> logger
+) : IFreezeHost
 {
     /// <inheritdoc/>
     public List<TcpConnection> ReadFrozen(Func<int, bool> isPublicPort) => TcpTable.ReadFrozen(isPublicPort);
@@ -35,7 +43,15 @@ internal sealed class FreezeHost(FreezeTracker tracker, VpnSite site, ILogger<Pr
 
     private async Task AcceptAsync(TcpListener listener, Action<Task> watch, CancellationToken cancellationToken)
     {
-        var relay = new ProbeRelay(new UnixDomainSocketEndPoint($"\0{ProbeRoute.SocketName(site.LocalId)}"), tracker.BeginProbe, logger);
+        // Only a node that runs its engine has these services.
+        var owners = new ProbeOwners(services.GetRequiredService<OpenSessions>().List, time);
+        var padder = new ProbePadder(tracker, owners, services.GetRequiredService<TrafficMeter>().Padding);
+        var relay = new ProbeRelay(
+            new UnixDomainSocketEndPoint($"\0{ProbeRoute.SocketName(site.LocalId)}"),
+            padder.BeginAsync,
+            time,
+            logger
+        );
         while (true)
         {
             Socket connection = await listener.AcceptSocketAsync(cancellationToken);

@@ -21,8 +21,8 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
     private static readonly TimeSpan ResultDelay = TimeSpan.FromSeconds(6);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<IPAddress, ProbeHistory> _clients = [];
-    private readonly Dictionary<IPEndPoint, TimeSpan> _padded = [];
+    private readonly Dictionary<IPAddress, AddressHistory> _clients = [];
+    private readonly Dictionary<IPEndPoint, (string Inbound, TimeSpan At)> _padded = [];
     private HashSet<IPEndPoint> _stalled = [];
     private Dictionary<string, uint> _suspectNetworks = [];
 
@@ -38,24 +38,24 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
             TimeSpan now = Now;
             foreach (TcpConnection connection in stalled)
             {
-                if (_padded.Remove(connection.Remote))
+                if (_padded.Remove(connection.Remote, out (string Inbound, TimeSpan) probe))
                 {
-                    Track(connection.Remote.Address)?.RecordFailure(now);
+                    Track(connection.Remote.Address)?.RecordFailure(probe.Inbound, now);
                 }
                 else if (!_stalled.Contains(connection.Remote))
                 {
-                    Track(connection.Remote.Address)?.RecordStall(PaddingBeyond(connection.Confirmed), now);
+                    Track(connection.Remote.Address)?.RecordStall(connection.Remote, PaddingBeyond(connection.Confirmed), now);
                 }
             }
 
             _stalled = [.. stalled.Select(connection => connection.Remote)];
-            foreach ((IPEndPoint passed, _) in _padded.Where(probe => now - probe.Value >= ResultDelay))
+            foreach ((IPEndPoint passed, (string inbound, _)) in _padded.Where(probe => now - probe.Value.At >= ResultDelay))
             {
                 _padded.Remove(passed);
-                Track(passed.Address)?.RecordPass(now);
+                Track(passed.Address)?.RecordPass(inbound, now);
             }
 
-            foreach ((IPAddress address, _) in _clients.Where(client => client.Value.IsObsolete(now)))
+            foreach ((IPAddress address, _) in _clients.Where(client => !client.Value.Prune(now)))
             {
                 _clients.Remove(address);
             }
@@ -70,19 +70,33 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
         }
     }
 
+    /// <summary>Whether an address's probes need <see cref="BeginProbe"/>. Otherwise they pass unchanged on every path.</summary>
+    public bool DependsOnPath(IPAddress address)
+    {
+        string network = networks.Find(address).Network;
+        lock (_lock)
+        {
+            AddressHistory? client = _clients.GetValueOrDefault(address);
+            return client?.PassesEverywhere(Now) is not true && (PaddingFor(network) > 0 || client?.IsSuspect(Now) is true);
+        }
+    }
+
     /// <summary>The bytes to add to the answer to a probe; <c>null</c> if it gets no answer.</summary>
     /// <param name="source">The client's end of the connection that carries the probe.</param>
-    public int? BeginProbe(IPEndPoint source)
+    /// <param name="inbound">The tag of that connection's inbound.</param>
+    public int? BeginProbe(IPEndPoint source, string inbound)
     {
         string network = networks.Find(source.Address).Network;
         lock (_lock)
         {
             TimeSpan now = Now;
-            uint shared = Math.Max(_suspectNetworks.GetValueOrDefault(network), _suspectNetworks.GetValueOrDefault(Stalls.AnyNetwork));
-            ProbeHistory? client = shared > 0 ? Track(source.Address) : _clients.GetValueOrDefault(source.Address);
-            if (client is not null && !client.IsTestDue(now))
+            uint shared = PaddingFor(network);
+            AddressHistory? client = shared > 0 ? Track(source.Address) : _clients.GetValueOrDefault(source.Address);
+            ProbeHistory? path = client?.On(inbound);
+            path?.LastProbe = (source, now);
+            if (path is not null && !path.IsTestDue(now))
             {
-                return client.HasPassed ? 0 : null;
+                return path.HasPassed ? 0 : null;
             }
 
             if (shared == 0 && client?.IsSuspect(now) is not true)
@@ -93,8 +107,9 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
             int padding = (int)Math.Clamp(Math.Max(shared, client?.Padding ?? 0), MinPadding, MaxPadding);
             if (client is not null && _padded.Count < MaxTracked)
             {
-                client.RecordTest(padding, now);
-                _padded.TryAdd(source, now);
+                client.Padding = padding;
+                client.On(inbound).RecordTest(now);
+                _padded.TryAdd(source, (inbound, now));
             }
 
             return padding;
@@ -126,6 +141,9 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
     // The censor also drops the acknowledgments of the last round trip, which in slow start carried as much as all earlier ones.
     private static int PaddingBeyond(ulong acknowledged) => PaddingStep * (1 + (int)(2 * acknowledged / PaddingStep));
 
-    private ProbeHistory? Track(IPAddress address) =>
-        _clients.GetValueOrDefault(address) ?? (_clients.Count < MaxTracked ? _clients[address] = new ProbeHistory() : null);
+    private uint PaddingFor(string network) =>
+        Math.Max(_suspectNetworks.GetValueOrDefault(network), _suspectNetworks.GetValueOrDefault(Stalls.AnyNetwork));
+
+    private AddressHistory? Track(IPAddress address) =>
+        _clients.GetValueOrDefault(address) ?? (_clients.Count < MaxTracked ? _clients[address] = new AddressHistory() : null);
 }

@@ -1,16 +1,19 @@
+using System.Net;
+
 namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
 
 /// <summary>
-/// The results of one address's padded probes. Padding costs the user traffic, so a result is reused for as long as it has been the only
-/// one. Mixed results are never reused: the address then has a path that works, and only the padding tells it from the frozen ones.
+/// The results of one address's padded probes on one inbound. Padding loads the user's line, so a result is reused for as long as it has
+/// been the only one. Mixed results are never reused: the inbound then has a path that works, such as another SNI, and only the padding
+/// tells it from the frozen ones.
 /// </summary>
 internal sealed class ProbeHistory
 {
-    // An app tries all its paths within this time.
-    private static readonly TimeSpan Round = TimeSpan.FromMinutes(1);
+    /// <summary>An app tries all its paths within this time.</summary>
+    public static readonly TimeSpan Round = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan MaxPassReuse = TimeSpan.FromMinutes(30);
     private static readonly TimeSpan MaxFailureReuse = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan StallMemory = 2 * Round;
     private static readonly TimeSpan FailureMemory = 2 * MaxFailureReuse;
 
     // Some apps do not probe while the phone is unused, and must not return to the frozen path in the morning.
@@ -20,43 +23,36 @@ internal sealed class ProbeHistory
     private static readonly TimeSpan MinFreeze = TimeSpan.FromSeconds(25);
 
     private (TimeSpan First, TimeSpan Last)? _failures;
-    private TimeSpan? _stalledAt;
-    private TimeSpan? _stalledAgainAt;
     private TimeSpan? _resultSince;
     private TimeSpan _resultAt;
     private TimeSpan _nextTest;
 
-    /// <summary>The bytes that should make a probe stall.</summary>
-    public int Padding { get; private set; }
-
     /// <summary>Whether the last padded probe has passed.</summary>
     public bool HasPassed { get; private set; }
+
+    /// <summary>The connection and the time of the last probe, padded or not.</summary>
+    public (IPEndPoint? Source, TimeSpan At) LastProbe { get; set; }
 
     private bool HasFailedRepeatedly => _failures?.Last - _failures?.First >= MinFreeze;
 
     public bool IsTestDue(TimeSpan now) => now >= _nextTest;
 
-    public bool IsSuspect(TimeSpan now) => now - _stalledAt < StallMemory || MayBeFrozen(now);
-
-    public bool MayBeFrozen(TimeSpan now) =>
-        now - _stalledAgainAt < StallMemory || now - _failures?.Last < (HasFailedRepeatedly ? FreezeMemory : FailureMemory);
+    public bool MayBeFrozen(TimeSpan now) => now - _failures?.Last < (HasFailedRepeatedly ? FreezeMemory : FailureMemory);
 
     public bool KeepsFailing(TimeSpan now) => HasFailedRepeatedly && now - _failures?.Last < FailureMemory;
 
-    public bool IsObsolete(TimeSpan now) => !IsSuspect(now) && now - _nextTest > FailureMemory;
+    public bool IsObsolete(TimeSpan now) => !MayBeFrozen(now) && now - _nextTest > FailureMemory;
 
-    /// <summary>A connection other than a padded probe has stalled.</summary>
-    public void RecordStall(int padding, TimeSpan now)
+    /// <summary>Stops reusing a passed test.</summary>
+    public void Doubt(TimeSpan now)
     {
-        _stalledAgainAt = _stalledAt < now && now - _stalledAt < Round ? now : _stalledAgainAt;
-        (_stalledAt, Padding) = (now, Math.Max(Padding, padding));
         if (HasPassed)
         {
             (_resultSince, _nextTest) = (null, now);
         }
     }
 
-    public void RecordTest(int padding, TimeSpan now) => (Padding, _nextTest) = (padding, now);
+    public void RecordTest(TimeSpan now) => _nextTest = now;
 
     public void RecordFailure(TimeSpan now)
     {
@@ -68,7 +64,7 @@ internal sealed class ProbeHistory
     public void RecordPass(TimeSpan now)
     {
         TimeSpan unchanged = RecordResult(hasPassed: true, now);
-        (_stalledAt, _stalledAgainAt, _nextTest) = (null, null, now);
+        _nextTest = now;
         if (_failures is null || unchanged >= Round)
         {
             (_failures, _nextTest) = (null, now + Shorter(Round + unchanged, MaxPassReuse));

@@ -12,13 +12,18 @@ namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
 /// </summary>
 /// <param name="site">Leads to the probed site.</param>
 /// <param name="beginProbe">Returns the padding for a client; <c>null</c> to fail its probe.</param>
+/// <param name="time">The clock.</param>
 /// <param name="logger">Gets the connections that break.</param>
-internal sealed partial class ProbeRelay(EndPoint site, Func<IPEndPoint, int?> beginProbe, ILogger logger)
+internal sealed partial class ProbeRelay(EndPoint site, Func<IPEndPoint, Task<int?>> beginProbe, TimeProvider time, ILogger logger)
 {
     private const int BufferBytes = 2048;
 
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(15);
-    private static readonly byte[] ProbePath = Encoding.ASCII.GetBytes($" {new Uri(ProfilePlan.ProbeUrl).AbsolutePath} ");
+
+    // Xray pauses only after its last probe has ended, so failing as slowly as a frozen path saves almost a third of its probes.
+    private static readonly TimeSpan FailureDelay = TimeSpan.FromSeconds(5);
+
+    private static readonly byte[] ProbePath = Encoding.ASCII.GetBytes($" {new Uri(ProfilePlan.ProbeUrl).AbsolutePath}");
     private static readonly byte[] Filler = [.. Enumerable.Repeat((byte)'x', 8 << 10)];
 
     /// <summary>Serves and closes a connection from the engine, which begins with a PROXY header.</summary>
@@ -54,13 +59,17 @@ internal sealed partial class ProbeRelay(EndPoint site, Func<IPEndPoint, int?> b
         async Task AnswerAsync()
         {
             Memory<byte> answer = await ReadLinesAsync(server, count: 1, token);
-            if ((header.Source is { } source && request.Span.IndexOf(ProbePath) >= 0 ? beginProbe(source) : 0) is { } padding)
+            if ((header.Source is { } source && request.Span.IndexOf(ProbePath) >= 0 ? await beginProbe(source) : 0) is { } padding)
             {
                 await WritePaddedAsync(client, answer, padding, token);
 
                 // The engine closes the connection when it is idle.
                 deadline.CancelAfter(Timeout.InfiniteTimeSpan);
                 await server.CopyToAsync(client, BufferBytes, token);
+            }
+            else
+            {
+                await Task.Delay(FailureDelay, time, token);
             }
         }
     }

@@ -30,6 +30,9 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     /// <summary>Why the engine last failed to answer.</summary>
     public string LastError { get; private set; } = "";
 
+    /// <summary>The part of the engine's counts that users are not charged for.</summary>
+    public PaddingCredits Padding { get; } = new(time);
+
     /// <summary>Whether the engine has so many counters that they should be read less often.</summary>
     public bool HasManyCounters => _last?.Count > ManyCounters;
 
@@ -112,7 +115,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
             // If the book can't be saved, it knows this all the same.
             _last.Advance(answer);
             _advances = advances;
-            book.Add((uint)(time.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerHour), charges);
+            book.Add((uint)(time.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerHour), Padding.Deduct(charges));
             return true;
         }
         finally
