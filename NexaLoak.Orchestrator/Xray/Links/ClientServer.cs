@@ -32,7 +32,7 @@ internal sealed record ClientServer
     /// <summary>Whether <see cref="Host"/> is an entry server.</summary>
     public bool IsEntryServer { get; init; }
 
-    /// <summary>Whether <see cref="Host"/> is a name of the fleet, which leads to any of its servers.</summary>
+    /// <summary>Whether <see cref="Host"/> is a name of the fleet, which leads to any of its servers, or to any in a country.</summary>
     public bool IsByName { get; init; }
 
     /// <summary>Whether apps are to use the entry only when the others fail.</summary>
@@ -40,6 +40,9 @@ internal sealed record ClientServer
 
     /// <summary>The name under which users choose the server; empty if the entry leads to any server.</summary>
     public string Location { get; init; } = "";
+
+    /// <summary>Whether it only serves users who have chosen its <see cref="Location"/>, and is no member of <c>auto</c>.</summary>
+    public bool IsOnlyForLocation { get; init; }
 
     /// <summary>Whether <see cref="Host"/> is an IPv6 address.</summary>
     public bool IsIpv6 => Host.Contains(':', StringComparison.Ordinal);

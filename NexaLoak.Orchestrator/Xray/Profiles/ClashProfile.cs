@@ -13,8 +13,9 @@ internal static partial class ClashProfile
     /// <summary>The profile. YAML lacks one thing that JSON has: a sign in two halves, as flags are written.</summary>
     public static string Write(
         IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, ClientCore? core = null,
-        bool hasLocalProxy = true) => Halves().Replace(
-        Of(ProfilePlan.For(core ?? ClientCore.Clash, servers, direct, mode), mode, core == ClientCore.Stash)
+        bool hasLocalProxy = true, IReadOnlyList<string>? updateHosts = null) => Halves().Replace(
+        Of(ProfilePlan.For(core ?? ClientCore.Clash, servers, direct, mode) with { UpdateHosts = updateHosts ?? [] },
+                mode, core == ClientCore.Stash)
             .With("mixed-port", hasLocalProxy ? 7890 : null).ToJsonString(ReadableJson.Options),
         halves => string.Concat(halves.Groups[1].Captures.Concat(halves.Groups[2].Captures).Select(half => (char)ushort.Parse(half.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture))));
 
@@ -35,6 +36,7 @@ internal static partial class ClashProfile
             .. plan.Groups.Select(group => Failover(group.Name, group.Members, mode)),
         ]),
         ["rules"] = plan.Direct.Domains.Select(domain => $"DOMAIN-SUFFIX,{domain},DIRECT")
+            .Concat(plan.UpdateHosts.Select(host => $"DOMAIN,{host},{ProfilePlan.Auto}"))
             .Concat(ProfilePlan.PrivateNetworks.Select(network => $"{NetworkRule(network)},no-resolve"))
             .Concat(plan.Direct.Networks.Select(NetworkRule))
             .Append($"MATCH,{ProfilePlan.Selector}")

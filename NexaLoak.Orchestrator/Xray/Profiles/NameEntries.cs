@@ -15,6 +15,13 @@ internal static class NameEntries
     public static IEnumerable<ClientServer> For(IReadOnlyList<ClientServer[]> servers, IReadOnlyList<string> names) =>
         servers.Count == 0 ? [] : names.SelectMany(name => CommonAt(servers, name, names));
 
+    /// <summary>The entries with which a location follows its servers' replacements. They keep their SNI. A pure function.</summary>
+    /// <param name="servers">The direct entries of each server of the location, of which there must be one.</param>
+    /// <param name="location">The location.</param>
+    /// <param name="name">A name that leads only to its country.</param>
+    public static IEnumerable<ClientServer> ForLocation(IReadOnlyList<ClientServer[]> servers, string location, string name) =>
+        CommonAt(servers, name, names: []).Select(entry => entry with { Location = location, IsOnlyForLocation = true });
+
     private static IEnumerable<ClientServer> CommonAt(IReadOnlyList<ClientServer[]> servers, string name, IReadOnlyList<string> names) =>
         servers
             .Select(entries => At(entries, name, names))

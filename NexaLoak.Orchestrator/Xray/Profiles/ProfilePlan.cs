@@ -44,6 +44,9 @@ internal sealed record ProfilePlan(IReadOnlyList<FailoverGroup> Groups, DirectSi
     public static IReadOnlyList<string> PrivateNetworks { get; } =
     ["10.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7", "fe80::/10"];
 
+    /// <summary>The hosts of the subscription. They bypass the chosen location, so that the app can update while it is down.</summary>
+    public IReadOnlyList<string> UpdateHosts { get; init; } = [];
+
     /// <summary>The members of all groups.</summary>
     public IEnumerable<ClientServer> Servers => Groups.SelectMany(group => group.Members).DistinctBy(member => member.Title);
 
@@ -61,7 +64,7 @@ internal sealed record ProfilePlan(IReadOnlyList<FailoverGroup> Groups, DirectSi
         }
 
         // Beside servers, a notice is only a location.
-        ClientServer[] automatic = usable.All(NoticeEntry.Is) ? usable : [.. usable.Where(entry => !NoticeEntry.Is(entry))];
+        ClientServer[] automatic = Prefer(Prefer(usable, entry => !NoticeEntry.Is(entry)), entry => !entry.IsOnlyForLocation);
 
         var titles = new UniqueTitles(ReservedTitles);
         (string Location, string Name)[] locations = [.. Locations.In(usable).Select(one => (one, titles.Add(one)))];
@@ -94,4 +97,7 @@ internal sealed record ProfilePlan(IReadOnlyList<FailoverGroup> Groups, DirectSi
         ClientServer Name(ClientServer member, Dictionary<ClientServer, ClientServer> known) =>
             known.GetValueOrDefault(member) ?? (known[member] = member with { Title = titles.Add(member.Title) });
     }
+
+    private static ClientServer[] Prefer(ClientServer[] entries, Predicate<ClientServer> isPreferred) =>
+        Array.FindAll(entries, isPreferred) is { Length: > 0 } preferred ? preferred : entries;
 }

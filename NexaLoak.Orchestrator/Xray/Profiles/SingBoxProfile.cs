@@ -19,11 +19,12 @@ internal static class SingBoxProfile
     /// <param name="mode">How often the app probes.</param>
     /// <param name="version">The version of the app's core, if it is known.</param>
     /// <param name="opensCache">Whether the profile must open the cache file. The official apps always do.</param>
+    /// <param name="updateHosts">The <see cref="ProfilePlan.UpdateHosts"/>.</param>
     public static JsonObject Of(
         IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, Version? version = null,
-        bool opensCache = true)
+        bool opensCache = true, IReadOnlyList<string>? updateHosts = null)
     {
-        ProfilePlan plan = ProfilePlan.For(ClientCore.SingBox, servers, direct, mode);
+        ProfilePlan plan = ProfilePlan.For(ClientCore.SingBox, servers, direct, mode) with { UpdateHosts = updateHosts ?? [] };
         return new JsonObject
         {
             ["log"] = new JsonObject { ["level"] = "warn" },

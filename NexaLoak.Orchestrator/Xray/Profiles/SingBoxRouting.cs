@@ -61,6 +61,10 @@ internal static class SingBoxRouting
 
         yield return Action("sniff");
         yield return new JsonObject { ["outbound"] = Direct }.With("domain_suffix", plan.Direct.Domains);
+        if (plan.UpdateHosts.Count > 0)
+        {
+            yield return new JsonObject { ["outbound"] = ProfilePlan.Auto }.With("domain", plan.UpdateHosts);
+        }
 
         // The operator's networks need a site's address. So does UDP: Xray's replies name it, and sing-box must map it to the placeholder.
         string network = plan.Direct.Networks.Count > 0 ? "" : "udp";

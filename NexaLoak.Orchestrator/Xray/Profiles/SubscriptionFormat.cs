@@ -19,21 +19,28 @@ internal sealed record SubscriptionFormat(SubscriptionForm Form, ClientCore? Cor
     /// <param name="direct">The operator's list.</param>
     /// <param name="mode">How often apps probe.</param>
     /// <param name="listsAll">Whether a list has every link, as a panel's does. An app may have a second core for some.</param>
-    public (string Type, string Body) Write(IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode, bool listsAll) =>
+    /// <param name="updateHosts">The <see cref="ProfilePlan.UpdateHosts"/>.</param>
+    public (string Type, string Body) Write(
+        IReadOnlyList<ClientServer> servers,
+        DirectSites direct,
+        FailoverMode mode,
+        bool listsAll,
+        IReadOnlyList<string>? updateHosts = null
+    ) =>
         Form switch
         {
             SubscriptionForm.Outline => (Json, OutlineProfile.Of(servers).ToJsonString(Readable)),
             SubscriptionForm.SingBox => (
                 Json,
-                SingBoxProfile.Of(servers, direct, mode, Core?.Version, opensCache: !ManagesCore).ToJsonString(Readable)
+                SingBoxProfile.Of(servers, direct, mode, Core?.Version, opensCache: !ManagesCore, updateHosts).ToJsonString(Readable)
             ),
             SubscriptionForm.Clash => (
                 "text/yaml; charset=utf-8",
-                ClashProfile.Write(servers, direct, mode, Core, hasLocalProxy: !ManagesCore)
+                ClashProfile.Write(servers, direct, mode, Core, hasLocalProxy: !ManagesCore, updateHosts)
             ),
 
             // Indentation would double its size.
-            SubscriptionForm.Xray => (Json, XrayProfile.Of(servers, direct, mode, Core).ToJsonString()),
+            SubscriptionForm.Xray => (Json, XrayProfile.Of(servers, direct, mode, Core, updateHosts).ToJsonString()),
             _ => ("text/plain; charset=utf-8", LinkList.Of(servers, listsAll ? ClientCore.Xray : Core)),
         };
 }

@@ -14,39 +14,43 @@ internal static class XrayProfile
 
     /// <summary>The configs.</summary>
     public static JsonArray Of(
-        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, ClientCore? core = null)
+        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, ClientCore? core = null,
+        IReadOnlyList<string>? updateHosts = null)
     {
         // Some apps update their core separately, so an old app that could use nothing may have a new one.
         core = core is not null && servers.Any(server => core.CanUse(server) && !NoticeEntry.Is(server)) ? core : ClientCore.Xray;
         servers = core.IsOldXray ? [.. servers.Select(server => server with { Fragment = null })] : servers;
-        ProfilePlan plan = ProfilePlan.For(core, servers, direct, mode);
+        ProfilePlan plan = ProfilePlan.For(core, servers, direct, mode) with { UpdateHosts = updateHosts ?? [] };
 
         // A single entry, such as a notice, is shown by its own name.
         IEnumerable<FailoverGroup> groups = plan.Servers.Count() == 1 ? plan.Groups.TakeLast(1) : plan.Groups;
         return new JsonArray(
         [
             .. groups.Take(1 + (MaxDirectEntries / (plan.Direct.Domains.Count + plan.Direct.Networks.Count)))
-                .Select(group => Configure(group, plan.Direct, core, mode)),
+                .Select(group => Configure(group, plan.Direct, core, mode, XrayUpdateRoute.For(group, plan))),
         ]);
     }
 
     /// <summary>One config, which fails over between the members if there are several.</summary>
     public static JsonObject Configure(
-        FailoverGroup group, DirectSites direct, ClientCore core, FailoverMode mode = FailoverMode.Economical)
+        FailoverGroup group, DirectSites direct, ClientCore core, FailoverMode mode = FailoverMode.Economical,
+        XrayUpdateRoute? updates = null)
     {
         var routing = new XrayRouting();
         JsonObject? observatory = group.Members.Count > 1 ? XrayFailover.Add(routing, group.Members, core, mode) : null;
+        if (observatory is null)
+        {
+            routing.AddServer(group.Members[0], "01");
+        }
+
         if (direct.Domains.Count > 0)
         {
             routing.AddRule([]).With("domain", [.. direct.Domains.Select(domain => $"domain:{domain}")]).With("outboundTag", Direct);
         }
 
+        updates?.AddTo(routing, observatory);
         routing.AddRule([]).With("ip", [.. ProfilePlan.PrivateNetworks, .. direct.Networks]).With("outboundTag", Direct);
-        if (observatory is null)
-        {
-            routing.AddServer(group.Members[0], "01");
-        }
-        else
+        if (observatory is not null)
         {
             routing.AddRule([]).With("network", "tcp,udp").With("balancerTag", ProfilePlan.Auto);
         }

@@ -2,6 +2,9 @@ using System.Globalization;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
@@ -45,6 +48,35 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
             [.. servers.Where(server => fleet.Server(server.Node).HasPublicAddress)
                 .Select(server => _templates.For(fleet, server.Node, user))],
             [.. fleet.Vpn.Names.Except(fleet.Names.Retired)]);
+
+    /// <summary>
+    /// The entries that keep a user in the chosen location: those by its country's name, and its last servers while they are out of
+    /// service. An app whose selection is missing from an update returns to <c>auto</c>, which may be in another country.
+    /// </summary>
+    public IEnumerable<ClientServer> ForLocations(IReadOnlyList<OrderedServer> listed, FleetData fleet, FleetUser user)
+    {
+        HashSet<string> served = [.. listed.Select(server => LocationOf(server.Node))];
+        OrderedServer[] last =
+        [
+            .. from node in fleet.Nodes.Values
+            where !served.Contains(LocationOf(node)) && !fleet.Machines.IsTested(node.Name)
+            select OrderedServer.Find(fleet, node, network: "", country: ""),
+        ];
+        IEnumerable<ClientServer> byName =
+            from server in listed.Concat(last)
+            where fleet.Server(server.Node).HasPublicAddress
+            from pool in fleet.Pools.Pools.Values
+            where pool is { IsForUsers: false, Name.Length: > 0 } && FleetPools.IsIn(fleet, server.Node, pool.Country)
+            group _templates.For(fleet, server.Node, user) by (Location: LocationOf(server.Node), pool.Name) into servers
+            from entry in NameEntries.ForLocation([.. servers], servers.Key.Location, servers.Key.Name)
+            select entry;
+
+        // An address that the operator has set may lead to any server.
+        return Into(last, fleet, user).Where(entry => !entry.HasFixedHost).Select(entry => entry with { IsOnlyForLocation = true })
+            .Concat(byName);
+
+        string LocationOf(FleetNode node) => Locations.Of(node, fleet.Server(node).Role == ServerRole.Entry);
+    }
 
     /// <summary>Those into one server: through others, by its own address, or both.</summary>
     /// <param name="fleet">The state.</param>

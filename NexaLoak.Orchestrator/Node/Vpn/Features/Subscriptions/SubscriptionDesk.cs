@@ -71,9 +71,11 @@ internal sealed class SubscriptionDesk(
             .. hasFailover || query.MayNeedIpv6 ? ways.OverIpv6(order, fleet, user) : [],
             .. fleet.Containment.IsOn ? [] : ways.ByName(order, fleet, user),
         ];
+        IEnumerable<ClientServer> forLocations = hasFailover && !fleet.Containment.IsOn ? ways.ForLocations(order, fleet, user) : [];
         IReadOnlyList<ClientServer> all =
         [
             .. CdnWays.Add(direct, order.Select(server => server.Obstacle), fleet.Names.Proxied)
+                .Concat(forLocations.Where(entry => panel is not { KeepsEntries: true } || !entry.IsByName))
                 .Select(entry => entry with { Title = Locations.TitleOf(entry, user.Name) })
 
                 // A profile has a group for each location, and a group has only as many entries as failover needs.
@@ -106,7 +108,8 @@ internal sealed class SubscriptionDesk(
                     ShowsServers = !HardwareIds.AreRequired(fleet, user),
                 },
                 query.Language)),
-            _ => format.Write(servers, config.Direct, config.Failover, listsAll: panel is { KeepsEntries: true }),
+            _ => format.Write(servers, config.Direct, config.Failover, listsAll: panel is { KeepsEntries: true },
+                updateHosts: [.. fleet.Vpn.Names.Except(fleet.Names.Retired).Union([domain])]),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
         var headers = new Dictionary<string, string>
