@@ -7,8 +7,11 @@ namespace NexaLoak.Orchestrator.Xray.Profiles;
 /// <summary>Writes a profile for sing-box 1.12 or later: all traffic goes through a server that answers.</summary>
 internal static class SingBoxProfile
 {
-    // In milliseconds: more than a probe can take, and with it less than 16 bits.
-    private const int AnyDelay = 30_000;
+    /// <summary>By how much another member must be faster to replace one that works. No distance makes such a difference.</summary>
+    public const int ToleranceMs = 3_000;
+
+    /// <summary>Marks its probes, which servers answer late on reserves. Other cores would count that as a failure.</summary>
+    public const string ProbeQuery = "s";
 
     // From this version on, the TLS handshake timeout of 15 s can be shortened. Earlier ones refuse the option.
     private static readonly Version HandshakeTimeoutSince = new(1, 14);
@@ -62,10 +65,10 @@ internal static class SingBoxProfile
         return new JsonObject
         {
             ["type"] = "urltest", ["tag"] = name, ["outbounds"] = members.Select(server => server.Title).ToJson(),
-            ["url"] = ProfilePlan.ProbeUrl, ["interval"] = interval, ["idle_timeout"] = idle,
+            ["url"] = $"{ProfilePlan.ProbeUrl}?{ProbeQuery}", ["interval"] = interval, ["idle_timeout"] = idle,
 
-            // sing-box has no priorities. If no delay is a reason to change, it takes the first member that works.
-            ["tolerance"] = AnyDelay,
+            // sing-box has no priorities. It takes the first member that works, and keeps it unless it is much slower than another.
+            ["tolerance"] = ToleranceMs,
         };
     }
 

@@ -46,7 +46,7 @@ internal sealed record ServerConfig(
     private bool LacksSiteRoutes { get; init; }
 
     /// <summary>As earlier releases wrote it, the latest first.</summary>
-    /// <param name="omitted">The tags of the inbounds and of the probe route for which those did not know the spelling.</param>
+    /// <param name="omitted">The tags of the inbounds whose spelling those did not know, and of the probe routes that they lacked.</param>
     public ServerConfig[] Earlier(IReadOnlyList<string> omitted)
     {
         ServerConfig last = this with { Omitted = omitted };
@@ -91,6 +91,7 @@ internal sealed record ServerConfig(
         {
             EngineApi.Open(root, Sockets.Users);
             ProbeRoute.AddRelay(root, seats, Sockets.LocalId);
+            ReserveDelay.Add(root, Omitted.Contains(ReserveDelay.Tag) ? [] : seats);
             AccessLog.Enable(root);
             FallbackAddresses.Pass(root, [.. seats.Except(Omitted)], Engine);
         }

@@ -53,6 +53,28 @@ public sealed partial class RecordingTests
     public void The_client_matrix([Values("V2Ray", "Xray")] string engine) =>
         Check($"matrix-{engine}", MatrixNode.Template(engine.ToLowerInvariant()), engine);
 
+    [Test]
+    public void An_upgrade_keeps_a_running_engine_that_delays_no_probes()
+    {
+        string config = PresetTemplates.Reality([], Own with { HasReserves = true }, 443);
+        string current = Recording.Of(config, EngineKind.Xray).Files[0].Text;
+        JsonObject root = UserLists.Read(current);
+        foreach (
+            JsonArray list in (JsonArray[])
+                [root.Items("outbounds"), root.Part("routing").Items("rules"), root.Part("routing").Items("balancers")]
+        )
+        {
+            Assert.That(list.RemoveAll(item => $"{item}".Contains("nexaloak-delayed", StringComparison.Ordinal)), Is.Positive);
+        }
+
+        string running = UserLists.Write(root, []);
+
+        Assert.That(
+            UserLists.Without(Recording.Of(config, EngineKind.Xray, running).Files[0].Text),
+            Is.EqualTo(UserLists.Without(running))
+        );
+    }
+
     // Earlier builds took the matrix's REALITY target at 127.0.0.2 for public, and passed no client addresses to it.
     [Test]
     public void An_upgrade_keeps_the_released_config_of_a_running_engine()

@@ -39,7 +39,8 @@ internal sealed class FreezeHost(
     /// <inheritdoc/>
     public async Task<bool> TryRouteAsync(bool isRelayed) =>
         File.Exists(site.UsersSocket)
-        && await EngineBalancers.TryOverrideAsync(site.UsersSocket, ProbeRoute.Tag, isRelayed ? ProbeRoute.RelayTag : "");
+        && await EngineBalancers.TryOverrideAsync(site.UsersSocket, ProbeRoute.Tag, isRelayed ? ProbeRoute.RelayTag : "")
+        && await EngineBalancers.TryOverrideAsync(site.UsersSocket, ReserveDelay.Tag, isRelayed ? ReserveDelay.RelayTag : "");
 
     private async Task AcceptAsync(TcpListener listener, Action<Task> watch, CancellationToken cancellationToken)
     {

@@ -16,7 +16,7 @@ internal sealed class AdoptedConfiguration
     // What this node would have blocked when it first asked. Only voters that it learns of later cause a restart.
     private IReadOnlyList<string>? _knownAtStart;
 
-    /// <summary>The tags of the inbounds without the PROXY protocol, and of the route of probes if that is missing.</summary>
+    /// <summary>The tags of the inbounds without the PROXY protocol, and of the routes of probes that are missing.</summary>
     public IReadOnlyList<string> Omitted { get; set; } = [];
 
     /// <summary>The node has adopted an engine that runs by this configuration.</summary>
@@ -27,6 +27,7 @@ internal sealed class AdoptedConfiguration
         [
             .. root.Inbounds.Where(inbound => inbound.AcceptsProxyProtocol is null).Select(inbound => inbound.Tag),
             .. root.Objects("outbounds").Any(outbound => outbound.Text("tag") == ProbeRoute.Tag) ? (string[])[] : [ProbeRoute.Tag],
+            .. ReserveDelay.IsIn(root) ? (string[])[] : [ReserveDelay.Tag],
         ];
         IReadOnlyList<string>? blocked = root
             .RoutingRules.Where(rule => rule.Text("outboundTag") == GuardedConfiguration.Blocked)
