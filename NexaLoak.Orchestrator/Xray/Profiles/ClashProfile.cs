@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Xray.Config;
@@ -10,13 +11,16 @@ namespace NexaLoak.Orchestrator.Xray.Profiles;
 /// <summary>Writes a profile for Clash Meta, which is YAML. So is JSON.</summary>
 internal static partial class ClashProfile
 {
+    // Clash Verge accepts no compression, and indentation would take a third of what passes a freeze.
+    private static readonly JsonSerializerOptions Unindented = new(ReadableJson.Options) { IndentSize = 0 };
+
     /// <summary>The profile. YAML lacks one thing that JSON has: a sign in two halves, as flags are written.</summary>
     public static string Write(
         IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical, ClientCore? core = null,
         bool hasLocalProxy = true, IReadOnlyList<string>? updateHosts = null) => Halves().Replace(
         Of(ProfilePlan.For(core ?? ClientCore.Clash, servers, direct, mode) with { UpdateHosts = updateHosts ?? [] },
                 mode, core == ClientCore.Stash)
-            .With("mixed-port", hasLocalProxy ? 7890 : null).ToJsonString(ReadableJson.Options),
+            .With("mixed-port", hasLocalProxy ? 7890 : null).ToJsonString(Unindented),
         halves => string.Concat(halves.Groups[1].Captures.Concat(halves.Groups[2].Captures).Select(half => (char)ushort.Parse(half.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture))));
 
     private static JsonObject Of(ProfilePlan plan, FailoverMode mode, bool isStash) => new JsonObject

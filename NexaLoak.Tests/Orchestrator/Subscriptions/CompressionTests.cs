@@ -26,6 +26,14 @@ internal sealed class CompressionTests
     public bool Only_a_client_that_asks_for_gzip_gets_it(string header) =>
         SubscriptionRequest.Read(Encoding.ASCII.GetBytes($"GET /token HTTP/1.1\r\nAccept-Encoding: {header}\r\n\r\n"))!.AcceptsGzip;
 
+    [Test]
+    public void Three_locations_fit_for_Clash_Verge_without_compression()
+    {
+        string body = LocatedFleet.Ask(new SubscriptionQuery("") { Agent = "clash-verge/v2.4.3" }, "de nl fi fi fi").Body;
+
+        Assert.That(Encoding.UTF8.GetByteCount(body) + ConnectionOverhead, Is.AtMost(16 << 10));
+    }
+
     [TestCase("Happ/4.2.1", "", "")]
     [TestCase("v2rayNG/2.0.18", "", "")]
     [TestCase("SFA/1.13.2", "", "")]
