@@ -24,6 +24,8 @@ internal static class PhoneFigures
         ["page"] = (table, _) => SpeedTrials.PageAsync(table),
         ["transfer"] = (table, _) => SpeedTrials.TransferAsync(table),
         ["blocks"] = (table, _) => StabilityTrials.BlocksAsync(table),
+        ["detour"] = (table, _) => DetourTrials.RunAsync(table),
+        ["freeze"] = FreezeTrials.RunAsync,
     };
 
     /// <returns>0 if every trial has produced its figures, whatever they are.</returns>

@@ -30,6 +30,7 @@ internal sealed record Block(string Title, Func<Flow, IPAddress, bool> Matches)
 
     // These let small pages pass.
     public static readonly Block FrozenTcp = Freeze(Tcp, kibibytes: 16);
+    public static readonly Block FrozenPort = Freeze(Port, kibibytes: 16);
     public static readonly Block FrozenServer = Freeze(Address, kibibytes: 16);
     public static readonly Block LateFrozenPort = Freeze(Port, kibibytes: 48);
 

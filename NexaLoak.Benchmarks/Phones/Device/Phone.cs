@@ -58,16 +58,27 @@ internal sealed class Phone : IAsyncDisposable
 
     /// <summary>Requests the subscription, through the tunnel once the core runs.</summary>
     public Task<CommandResult> FetchAsync() =>
-        RequestAsync(seconds: 20, "--user-agent", Options.App.UserAgent, Options.Subscription.AbsoluteUri + Options.App.UrlSuffix);
+        RequestAsync(
+            seconds: 20,
+            "--compressed",
+            "--user-agent",
+            Options.App.UserAgent,
+            Options.Subscription.AbsoluteUri + Options.App.UrlSuffix
+        );
 
     /// <summary>Stops the core, updates the subscription without the tunnel, and runs the new profile, which it returns.</summary>
     public async Task<string> UpdateAsync()
+    {
+        await StopCoreAsync();
+        return await StartCoreAsync();
+    }
+
+    public async Task StopCoreAsync()
     {
         (
             await Host.RunAsync("sh", "-c", $"pkill -x {Options.App.Core}; while pgrep -r R,S,D -x {Options.App.Core}; do sleep 0.1; done")
         ).Require();
         ProxyPort = null;
-        return await StartCoreAsync();
     }
 
     /// <summary>Replaces its interface with one at another address. The core keeps running.</summary>
@@ -90,7 +101,7 @@ internal sealed class Phone : IAsyncDisposable
     {
         App app = Options.App;
         string served = await Host.SucceedsAsync(FetchAsync, "the subscription opens");
-        string config = app.Choose(served);
+        string config = app.Choose(Options.Location is { } location ? ChosenLocation.In(served, location) : served);
         ProxyPort = Options.MeasuresMemory
             ? await app.StartAsync(Host, CoreMemory.AddEndpoint(app, config), CoreMemory.Variables)
             : await app.StartAsync(Host, config, variables: []);

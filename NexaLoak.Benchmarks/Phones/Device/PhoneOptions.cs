@@ -9,6 +9,9 @@ internal sealed record PhoneOptions(Carrier Carrier, App App, Uri Subscription)
 
     public LineQuality Quality { get; init; } = new();
 
-    /// <summary>Whether the core is prepared for <see cref="CoreMemory"/>. Nothing else changes a profile.</summary>
+    /// <summary>The end of the name of the location that its user has chosen; <c>null</c> for <c>auto</c>.</summary>
+    public string? Location { get; init; }
+
+    /// <summary>Whether the core is prepared for <see cref="CoreMemory"/>.</summary>
     public bool MeasuresMemory { get; init; }
 }

@@ -28,6 +28,16 @@ internal sealed class Firewall
         }
     }
 
+    /// <summary>The same, and ends all earlier rules.</summary>
+    public void DropOnly(Predicate<Flow> rule)
+    {
+        lock (_lock)
+        {
+            _rules.Clear();
+            _rules.Add(rule);
+        }
+    }
+
     /// <summary>Acts like a NAT whose mappings have expired: open TCP connections hang, and UDP resumes once the phone sends.</summary>
     public void ForgetFlows()
     {
