@@ -71,6 +71,9 @@ internal static class UsersCommand
             Post("enable", "Let a disabled user connect again.").WithExamples("nexaloak users enable alice"),
             RenameUserCommand.Build(Name),
             ExtendUserCommand.Build(Name),
+            PurchasesCommand.BuildList(Name),
+            PurchasesCommand.BuildUndo(Name),
+            PlansCommand.Build(),
             DevicesCommand.Build(Name),
             BulkUsersCommand.Build(),
             renew,
@@ -114,6 +117,12 @@ internal static class UsersCommand
             {
                 // A node without v2 would ignore the flag, and refuses this.
                 await node.CallAsync(UserOperations.List, new ListUsersRequest(Limit: 1), cancellation);
+            }
+
+            if (arguments.GetValue(UserOptions.Plan) is not null)
+            {
+                // A node without plans would ignore the option and add an unlimited user. It refuses this.
+                await node.CallAsync(PlanOperations.List, new PageRequest(Limit: 1), cancellation);
             }
 
             await ConfirmAsync(verb, days, arguments, node, cancellation);

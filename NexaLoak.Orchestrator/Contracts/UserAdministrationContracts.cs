@@ -17,6 +17,10 @@ internal sealed record ExtendUserRequest(
     [OneOf(Renewal, TopUp), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     [Description("A renewal also starts a new quota period, and bytes is the new quota. A top-up adds bytes to the current period only.")]
     public string? Kind { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [Description("The plan of a renewal. A renewal without a plan, time or data repeats the account's plan, or else its last term.")]
+    public string? Plan { get; init; }
 }
 
 /// <summary>One change to the users who match all the given conditions.</summary>

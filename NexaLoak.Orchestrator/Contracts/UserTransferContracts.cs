@@ -44,7 +44,13 @@ internal sealed record ImportedValues(
     uint? MaxDevices,
     IReadOnlyList<string> Groups,
     string Note
-);
+)
+{
+    public string? Plan { get; init; }
+
+    [Description("Data beyond the quota in the current period.")]
+    public ulong ExtraBytes { get; init; }
+}
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

@@ -31,6 +31,10 @@ internal abstract record UserSettings(
     [Description("Instead of resetDays or resetDayOfMonth, text such as '30d', 'monthly', 'monthly:15' or 'never'.")]
     public string? ResetText { get; init; }
 
+    [Description("A new user buys this plan, and the other fields override it. An existing user only remembers it for renewals.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Plan { get; init; }
+
     [Description(ForceRequest.Meaning), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public bool? Force { get; init; }
 }
@@ -48,6 +52,10 @@ internal sealed record UserRequest(
     string? Note = null
 ) : UserSettings(ExpiresAt, HoldSeconds, Enabled, QuotaBytes, ResetDays, MaxDevices, Groups, Note)
 {
+    [Description("Instead of quotaBytes, the balance's new limitBytes. A raise goes to the quota, and a cut takes the extra data first.")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ulong? LimitBytes { get; init; }
+
     [Sensitive, Description("The credential in the user's links. A new user gets a random one by default.")]
     public string? Uuid { get; init; }
 
@@ -171,6 +179,24 @@ internal sealed record UserResponse(
     [Description("Data beyond quotaBytes in the current period: top-ups, and what was left at a renewal.")]
     public ulong TopUpBytes { get; init; }
 
+    [Description("What the account has left, and until when.")]
+    public BalanceResponse Balance { get; init; } = null!;
+
+    [Description("The plan that a renewal repeats. If it has been removed, termDays applies.")]
+    public string? Plan { get; init; }
+
+    [Description("The time of the last sale or renewal. Null if it is unknown.")]
+    public double? TermDays { get; init; }
+
+    [Description("Whether the account has a plan or a term that a renewal can repeat.")]
+    public bool CanRenew { get; init; }
+
+    [Description("The time that such a renewal adds. Null if there is none, or the plan has no end.")]
+    public double? RenewalDays { get; init; }
+
+    [Description("The last five changes of the time, the data or the reset schedule, the latest first. Null in lists.")]
+    public IReadOnlyList<PurchaseResponse>? Purchases { get; init; }
+
     [Description("The day of each month, in UTC, on which the usage is reset.")]
     public uint? ResetDayOfMonth { get; init; }
 
@@ -216,6 +242,7 @@ internal sealed record RemovedUserResponse(
 [JsonSerializable(typeof(RenameUserRequest))]
 [JsonSerializable(typeof(RenewUserRequest))]
 [JsonSerializable(typeof(ExtendUserRequest))]
+[JsonSerializable(typeof(UndoPurchaseRequest))]
 [JsonSerializable(typeof(BulkUsersRequest))]
 [JsonSerializable(typeof(BulkUsersResponse))]
 [JsonSerializable(typeof(UserUsageResponse))]

@@ -42,7 +42,7 @@ internal static class FleetCommands
             return Transition.Refused(fleet, "Another change to the same item came first, so this one was not applied. Try again.");
         }
 
-        var origin = new CommandOrigin(command.Proposer, committedTerm, command.TimeUnixMs);
+        var origin = new CommandOrigin(command.Proposer, committedTerm, command.TimeUnixMs) { Author = command.Author };
         return CommandTable.Find(command.KindCase)?.Apply(fleet, command, origin)
             ?? Transition.Refused(fleet, "This version does not support the command type.");
     }

@@ -55,7 +55,7 @@ public sealed partial class ArchitectureTests
     // These share one VPN engine, or a file format of another product. All other features interact through the state or an interface.
     private static readonly Dictionary<string, string[]> FeatureMayKnow = new()
     {
-        ["Features.Alerts"] = ["Features.Access"],
+        ["Features.Alerts"] = ["Features.Access", "Features.Users"],
         ["Features.Bans.Freezes"] = ["Features.Subscriptions", "Features.Traffic", "Features.Vpn"],
         ["Features.Dns"] = ["Features.Vpn.Impact"],
         ["Features.Health"] = ["Features.Vpn"],

@@ -62,7 +62,10 @@ public sealed partial class ReleasedCommandsTests
     private static IEnumerable<string> Differences(ParseResult parsed, string usage, string[] options)
     {
         Command command = parsed.CommandResult.Command;
-        if (Usage(command) != ArgumentName().Replace(usage, "<>"))
+
+        // A last argument that has become optional still takes every released call.
+        string before = ArgumentName().Replace(usage, "<>");
+        if (Usage(command) != before && Usage(command) != $"{before[..(before.LastIndexOf(' ') + 1)]}[{before.Split(' ')[^1]}]")
         {
             yield return $"The arguments are now: {Usage(command)}";
         }

@@ -29,7 +29,6 @@ internal static class BulkUsersCommand
     {
         Description = "Time, data or both: 30d, 10GB or '30d 10GB'. -3d takes time back.",
         HelpName = "AMOUNT",
-        Required = true,
     }.Checked(typed => TypedExtension.Read(typed) is not null, TypedExtension.Problem);
 
     private static Option[] EditOptions => [.. UserOptions.All, ImpactOptions.Force];
@@ -65,7 +64,11 @@ internal static class BulkUsersCommand
             command.Options.Add
         );
         command.Validators.Add(UserOptions.CheckHold);
-        command.Validators.Add(ExtendUserCommand.CheckKind);
+        if (options.Contains(By))
+        {
+            command.Validators.Add(result => ExtendUserCommand.CheckKind(result, hasAmount: result.GetResult(By) is not null));
+        }
+
         command.Validators.Add(result =>
         {
             bool hasFilter = FilterOptions.All.Append(All).Append(Exposed).Any(option => result.GetResult(option) is { Implicit: false });
@@ -99,6 +102,7 @@ internal static class BulkUsersCommand
             InactiveDays = filter.InactiveDays,
             LowOnData = filter.LowOnData,
             By = arguments.GetValue(By),
+            Plan = arguments.GetValue(ExtendUserCommand.Plan),
             Kind = ExtendUserCommand.ReadKind(arguments),
             GraceDays = action == "renew" ? UsersCommand.ReadDays(arguments.GetRequiredValue(UsersCommand.Days)) : null,
             Exposed = arguments.GetValue(Exposed) ? true : null,

@@ -15,7 +15,7 @@ internal static class ExtendUserCommand
 {
     private static readonly Option<bool> Renew = new("--renew")
     {
-        Description = "Also start a new quota period. Data that is left is kept, unless the account has expired. A size is the new quota.",
+        Description = "Start a new period, with the account's plan or last term unless you give a time. A size is the new quota.",
     };
 
     private static readonly Option<bool> TopUp = new("--top-up")
@@ -23,20 +23,23 @@ internal static class ExtendUserCommand
         Description = "Add the data to the present period only. The quota stays as it is. -10GB takes such data back.",
     };
 
+    /// <summary>The plan of a renewal.</summary>
+    public static readonly Option<string?> Plan = new("--plan") { Description = "Renew with this plan.", HelpName = "NAME" };
+
     /// <summary>The options that make an extension a purchase. A command that has them also needs <see cref="CheckKind"/>.</summary>
-    public static Option[] Kinds => [Renew, TopUp];
+    public static Option[] Kinds => [Renew, Plan, TopUp];
 
     public static Command Build(Argument<string> name)
     {
         var amount = new Argument<string[]>("AMOUNT")
         {
             Description = "Time, data or both: 30d, 10GB, or 30d 10GB. An expired user counts from now. -3d takes time back.",
-            Arity = ArgumentArity.OneOrMore,
+            Arity = ArgumentArity.ZeroOrMore,
         };
         amount.Validators.Add(result =>
         {
             string typed = string.Join(' ', result.Tokens.Select(token => token.Value));
-            if (TypedExtension.Read(typed) is null)
+            if (result.Tokens.Count > 0 && TypedExtension.Read(typed) is null)
             {
                 result.AddError($"'{typed}' {TypedExtension.Problem}");
             }
@@ -46,18 +49,20 @@ internal static class ExtendUserCommand
             name,
             amount,
             Renew,
+            Plan,
             TopUp,
             ImpactOptions.DryRun,
             LocalNode.Config,
             LocalNode.Json,
         };
-        extend.Validators.Add(CheckKind);
+        extend.Validators.Add(result => CheckKind(result, hasAmount: result.GetResult(amount) is { Tokens.Count: > 0 }));
         extend.SetAction(
             (arguments, cancellation) =>
             {
                 var request = new ExtendUserRequest(arguments.GetRequiredValue(name))
                 {
-                    By = string.Join(' ', arguments.GetRequiredValue(amount)),
+                    By = string.Join(' ', arguments.GetValue(amount) ?? []).NullIfEmpty(),
+                    Plan = arguments.GetValue(Plan),
                     Kind = ReadKind(arguments),
                 };
                 return LocalNode.AskAsync(arguments, node =>
@@ -67,23 +72,34 @@ internal static class ExtendUserCommand
         );
         return extend.WithExamples(
             "nexaloak users extend alice 30d",
-            "nexaloak users extend alice 30d --renew",
+            "nexaloak users extend alice --renew",
+            "nexaloak users extend alice --plan yearly",
             "nexaloak users extend alice 10GB --top-up"
         );
     }
 
-    /// <summary>Refuses both kinds at once.</summary>
-    public static void CheckKind(CommandResult result)
+    /// <summary>Refuses options that contradict each other, or that lack an amount.</summary>
+    public static void CheckKind(CommandResult result, bool hasAmount)
     {
-        if (result.GetValue(Renew) && result.GetValue(TopUp))
+        bool hasPlan = result.GetResult(Plan) is not null;
+        bool renews = hasPlan || result.GetValue(Renew);
+        if (renews && result.GetValue(TopUp))
         {
             result.AddError("Give either --renew or --top-up. To do both, renew first.");
+        }
+        else if (hasPlan && hasAmount)
+        {
+            result.AddError("A plan has its own time and data. Give either --plan or an amount.");
+        }
+        else if (!renews && !hasAmount)
+        {
+            result.AddError("Give an amount such as 30d or 10GB, or --renew to repeat the account's plan or last term.");
         }
     }
 
     /// <summary>The kind in a request; <c>null</c> for a plain extension.</summary>
     public static string? ReadKind(ParseResult arguments) =>
-        arguments.GetValue(Renew) ? ExtendUserRequest.Renewal
+        arguments.GetValue(Renew) || arguments.GetValue(Plan) is not null ? ExtendUserRequest.Renewal
         : arguments.GetValue(TopUp) ? ExtendUserRequest.TopUp
         : null;
 

@@ -13,6 +13,12 @@ internal static class UserOptions
 {
     private const int MaxDevices = 1_000;
 
+    public static readonly Option<string?> Plan = new("--plan")
+    {
+        Description = "A new user buys this plan, and other options override it. An existing user only remembers it for renewals.",
+        HelpName = "NAME",
+    };
+
     private static readonly Option<string?> Expires = new Option<string?>("--expires")
     {
         Description = "When access expires: 30d, 12h, 2027-01-31 (inclusive, UTC), or never. +30d adds to the current expiry.",
@@ -39,19 +45,19 @@ internal static class UserOptions
         ByteSize.Problem
     );
 
-    private static readonly Option<string?> Reset = new Option<string?>("--reset")
+    public static readonly Option<string?> Reset = new Option<string?>("--reset")
     {
         Description = "When the used traffic is reset: an interval such as 30d, monthly (on the 1st), monthly:15, or never.",
         HelpName = "DAYS",
     }.Checked(typed => ResetSchedule.Read(typed) is not null, ResetSchedule.Problem);
 
-    private static readonly Option<int?> Devices = new Option<int?>("--devices")
+    public static readonly Option<int?> Devices = new Option<int?>("--devices")
     {
         Description = "Device limit, by hardware ID and by the networks that are connected at once; 0 for unlimited.",
         HelpName = "N",
     }.InRange(0, MaxDevices);
 
-    private static readonly Option<string?> Groups = new("--groups")
+    public static readonly Option<string?> Groups = new("--groups")
     {
         Description = "The user's groups, such as premium,staff. The VPN config can limit an inbound to a group.",
         HelpName = "NAMES",
@@ -60,7 +66,7 @@ internal static class UserOptions
     private static readonly Option<string?> Note = new("--note") { Description = "A free-text note.", HelpName = "TEXT" };
 
     /// <summary>The options. A command that has them also needs <see cref="CheckHold"/>.</summary>
-    public static Option[] All => [Expires, OnHold, Quota, Reset, Devices, Groups, Note];
+    public static Option[] All => [Plan, Expires, OnHold, Quota, Reset, Devices, Groups, Note];
 
     /// <summary>Makes an option refuse values that fail a test.</summary>
     public static Option<T> Checked<T>(this Option<T> option, Predicate<string> holds, string otherwise)
@@ -105,6 +111,7 @@ internal static class UserOptions
             yield return ResetSchedule.Read(reset) is { DayOfMonth: 0 } schedule ? ("reset", schedule.Days) : ("resetText", reset);
         }
 
+        yield return ("plan", arguments.GetValue(Plan));
         yield return ("devices", arguments.GetValue(Devices));
         yield return ("groups", ReadGroups(arguments) is { } groups ? string.Join(',', groups) : null);
         yield return ("note", arguments.GetValue(Note));
@@ -114,6 +121,7 @@ internal static class UserOptions
     public static BulkUsersRequest AddTo(BulkUsersRequest request, ParseResult arguments) =>
         request with
         {
+            Plan = arguments.GetValue(Plan) ?? request.Plan,
             ExpiresText = arguments.GetValue(Expires),
             OnHold = arguments.GetValue(OnHold) ? true : null,
             QuotaText = arguments.GetValue(Quota),

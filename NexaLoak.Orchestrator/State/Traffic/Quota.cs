@@ -25,27 +25,10 @@ internal static class Quota
         : user.ResetDayOfMonth > 0 ? MonthlyPeriod(user.ResetDayOfMonth, Math.Max(nowUnixMs, user.CountedFromUnixMs)).End
         : PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay);
 
-    /// <summary>The data beyond the quota in the present period.</summary>
-    public static ulong TopUp(FleetUser user, long nowUnixMs) =>
-        user.TopUpUntilUnixMs == 0 || nowUnixMs < user.TopUpUntilUnixMs ? user.TopUpBytes : 0;
-
-    /// <summary>How much the user may use in the present period; 0 for no limit.</summary>
-    public static ulong Limit(FleetUser user, long nowUnixMs) =>
-        TopUp(user, nowUnixMs) is > 0 and var extra && user.QuotaBytes > 0 ? Purchases.Sum(user.QuotaBytes, extra) : user.QuotaBytes;
-
-    /// <summary>What the user has sent and received in the present period. What another panel has counted is received.</summary>
-    public static (ulong Up, ulong Down) Used(FleetUser user, FleetTraffic traffic, long nowUnixMs)
-    {
-        long period = PeriodAt(user, nowUnixMs);
-        ulong before = period == user.CountedFromUnixMs ? user.UsedBytes : 0;
-        return traffic.Users.GetValueOrDefault(user.Number)?.In(period) is { } usage ? (usage.Up, usage.Down + before) : (0, before);
-    }
-
     /// <summary>Keeps a user out whose limit is used up, until the next period.</summary>
     public static FleetUser Judge(FleetUser user, FleetTraffic traffic, long nowUnixMs)
     {
-        (ulong up, ulong down) = Used(user, traffic, nowUnixMs);
-        long until = user.QuotaBytes == 0 || up + down < Limit(user, nowUnixMs) ? 0
+        long until = Balance.Of(user, traffic, nowUnixMs).LeftBytes != 0 ? 0
             : NextReset(user, nowUnixMs) is > 0 and var reset ? reset
             : long.MaxValue;
         return until == user.UsedUpUntilUnixMs ? user : user with { UsedUpUntilUnixMs = until };
@@ -64,9 +47,8 @@ internal static class Quota
         {
             if (fleet.Users.ByNumber.GetValueOrDefault(number += step) is { QuotaBytes: > 0 } user)
             {
-                (ulong up, ulong down) = Used(user, fleet.Traffic, nowUnixMs);
                 if (NextReset(user, nowUnixMs) - nowUnixMs is > 0 and <= ResetLeadMs
-                    || up + down + (Servers * (moreUp + moreDown)) >= Limit(user, nowUnixMs))
+                    || Servers * (moreUp + moreDown) >= Balance.Of(user, fleet.Traffic, nowUnixMs).LeftBytes)
                 {
                     return true;
                 }

@@ -68,6 +68,15 @@ internal sealed record FleetUser
     /// <summary>When scheduled resets resume after an early renewal; 0 if they count from <see cref="CountedFromUnixMs"/>.</summary>
     public long FirstResetUnixMs { get; init; }
 
+    /// <summary>The name of the plan that a renewal repeats; empty for none. The plan may have been removed.</summary>
+    public string Plan { get; init; } = "";
+
+    /// <summary>The time of the last sale or renewal, which a renewal without a plan repeats; 0 if it is unknown.</summary>
+    public long TermMs { get; init; }
+
+    /// <summary>The last purchases.</summary>
+    public PurchaseHistory History { get; init; }
+
     /// <summary>Days of a period; 0 for one that never ends.</summary>
     public uint ResetDays { get; init; }
 
@@ -135,6 +144,12 @@ internal sealed record FleetUser
     /// <summary>Whether the user's time is over.</summary>
     public bool IsExpired(long nowUnixMs) => ExpiresUnixMs != 0 && nowUnixMs >= ExpiresUnixMs;
 
+    /// <summary>The time that is left or prepaid; <c>null</c> for a user who never expires.</summary>
+    public long? TimeLeftMs(long nowUnixMs) => HoldMs > 0 ? HoldMs : ExpiresUnixMs == 0 ? null : Math.Max(ExpiresUnixMs - nowUnixMs, 0);
+
+    /// <summary><see cref="TopUpBytes"/>, unless their period has ended.</summary>
+    public ulong ExtraBytesAt(long nowUnixMs) => TopUpUntilUnixMs == 0 || nowUnixMs < TopUpUntilUnixMs ? TopUpBytes : 0;
+
     /// <summary>The user after the first use: an on-hold period starts to run.</summary>
     public FleetUser Activated(long nowUnixMs) => HoldMs == 0 ? this : this with { HoldMs = 0, ExpiresUnixMs = nowUnixMs + HoldMs };
 
@@ -160,6 +175,9 @@ internal sealed record FleetUser
         TopUpBytes = TopUpBytes,
         TopUpUntilUnixMs = TopUpUntilUnixMs,
         FirstResetUnixMs = FirstResetUnixMs,
+        Plan = Plan,
+        TermMs = TermMs,
+        History = History.ToBytes(),
         ResetDays = ResetDays,
         ResetDayOfMonth = ResetDayOfMonth,
         LinkSettings = LinkSettings.Text,
@@ -193,6 +211,11 @@ internal sealed record FleetUser
         TopUpBytes = record.TopUpBytes,
         TopUpUntilUnixMs = record.TopUpUntilUnixMs,
         FirstResetUnixMs = record.FirstResetUnixMs,
+
+        // Many users share few plans.
+        Plan = record.Plan.Length == 0 ? "" : string.Intern(record.Plan),
+        TermMs = record.TermMs,
+        History = PurchaseHistory.From(record.History),
         ResetDays = record.ResetDays,
         ResetDayOfMonth = record.ResetDayOfMonth,
         Credentials = ProtocolCredentials.Of(record),

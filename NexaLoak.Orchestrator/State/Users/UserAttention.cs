@@ -32,8 +32,8 @@ internal static class UserAttention
     public static bool IsLowOnData(FleetUser user, FleetTraffic traffic, long nowUnixMs) =>
         user.QuotaBytes > 0
         && user.IsServed(nowUnixMs)
-        && Quota.Used(user, traffic, nowUnixMs) is var (up, down)
-        && (double)up + down >= LowShare * Quota.Limit(user, nowUnixMs);
+        && Balance.Of(user, traffic, nowUnixMs) is var balance
+        && balance.UsedBytes >= LowShare * balance.LimitBytes;
 
     /// <summary>One line for each group that has users, with its filter; empty if there is none.</summary>
     /// <param name="counts">The counts.</param>

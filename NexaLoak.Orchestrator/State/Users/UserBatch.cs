@@ -3,12 +3,14 @@ using NexaLoak.Orchestrator.Fleet.Traffic;
 namespace NexaLoak.Orchestrator.Fleet.Users;
 
 /// <summary>Collects the users that one command saves, and writes them at once. The cost does not depend on the other users.</summary>
-internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
+internal sealed class UserBatch(FleetData fleet, CommandOrigin origin)
 {
+    private readonly long _nowUnixMs = origin.TimeUnixMs;
     private readonly bool _isEnabled = UserAdministration.IsEnabled(fleet);
     private readonly bool _hasLinkSettings = LinkSettings.IsEnabled(fleet);
     private readonly bool _hasAllProtocols = ProtocolCredentials.AreAllEnabled(fleet);
     private readonly bool _hasPurchases = Purchases.AreEnabled(fleet);
+    private readonly bool _hasPlans = PlanCommands.AreEnabled(fleet);
     private readonly bool _carriesUsageOver = FleetTraffic.IsGuarded(fleet);
     private readonly List<ulong> _newDeviceLimits = [];
     private readonly Dictionary<string, FleetUser> _saved = new(StringComparer.Ordinal);
@@ -28,8 +30,11 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
     public ulong NextNumber() => ++_numbersGiven;
 
     /// <summary>Adds a user, or replaces <paramref name="before"/>.</summary>
+    /// <param name="before">The user as the state has it; <c>null</c> for a new one.</param>
+    /// <param name="user">The user to store.</param>
+    /// <param name="kind">How the history names the change. A new user who is no sale starts without a history.</param>
     /// <returns>The reason to refuse the command; <c>null</c> if there is none.</returns>
-    public string? Save(FleetUser? before, FleetUser user)
+    public string? Save(FleetUser? before, FleetUser user, PurchaseKind kind = PurchaseKind.Edit)
     {
         // Earlier versions do not know the other protocols, and all replicas must store and refuse the same.
         if (!_hasAllProtocols)
@@ -68,7 +73,8 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
         }
 
         // The top-up ends with the present period, also after a change of the schedule.
-        user = Purchases.WithTopUp(user, _hasPurchases ? Quota.TopUp(user, nowUnixMs) : 0, nowUnixMs);
+        user = Purchases.WithTopUp(user, _hasPurchases ? user.ExtraBytesAt(_nowUnixMs) : 0, _nowUnixMs);
+        user = WithHistory(before, user, kind);
         if (before is null)
         {
             _newNames[UserNames.Fold(user.Name)] = user;
@@ -84,7 +90,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
             // An import may change the usage together with the period.
             before = _isEnabled ? before with { UsedBytes = user.UsedBytes } : before;
             UserTraffic? counted = _traffic.GetValueOrDefault(user.Number) ?? fleet.Traffic.Users.GetValueOrDefault(user.Number);
-            if (Quota.CarryOver(counted, before, user, nowUnixMs) is { } carried)
+            if (Quota.CarryOver(counted, before, user, _nowUnixMs) is { } carried)
             {
                 (_traffic[user.Number], user) = (carried, user with { UsedBytes = 0 });
             }
@@ -109,7 +115,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
     public FleetData ToState()
     {
         FleetTraffic traffic = _traffic.Count == 0 ? fleet.Traffic : fleet.Traffic with { Users = fleet.Traffic.Users.SetItems(_traffic) };
-        FleetUsers users = fleet.Users.Set(_saved.Values.Select(user => Quota.Judge(user, traffic, nowUnixMs)));
+        FleetUsers users = fleet.Users.Set(_saved.Values.Select(user => Quota.Judge(user, traffic, _nowUnixMs)));
         return fleet with
         {
             Traffic = traffic,
@@ -119,6 +125,24 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
     }
 
     private static bool Uses(FleetUser user, string credential) => user.Id == credential || user.Credentials.Values.Contains(credential);
+
+    // Every change of the terms gets an entry, so that nothing stands between an account and its latest one.
+    private FleetUser WithHistory(FleetUser? before, FleetUser user, PurchaseKind kind)
+    {
+        PurchaseHistory history = before?.History ?? default;
+        bool isRecorded = before is null
+            ? kind is PurchaseKind.Sale
+            : AccountTerms.Of(before, _nowUnixMs) != AccountTerms.Of(user, _nowUnixMs);
+        return user with
+        {
+            History = _hasPlans && isRecorded ? history.Add(PurchaseEntry.Of(kind, before, user, fleet.Traffic, origin)) : history,
+            Plan = _hasPlans && UserCommands.IsName(user.Plan) ? user.Plan : "",
+            TermMs =
+                !_hasPlans ? 0
+                : before is null && user.TermMs == 0 ? user.HoldMs
+                : Math.Clamp(user.TermMs, 0, UserCommands.LongestHoldMs),
+        };
+    }
 
     // Earlier versions compare only current UUIDs. Now that callers choose credentials, tokens and previous UUIDs count too.
     private IEnumerable<FleetUser> OwnersOf(string credential)

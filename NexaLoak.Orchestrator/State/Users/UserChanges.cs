@@ -34,6 +34,11 @@ internal static class UserChanges
             return Transition.NotFound(fleet, UserCommands.NoUser(name));
         }
 
+        if (PlanCommands.AreEnabled(fleet) && change.Plan.Length > 0 && fleet.FindPlan(change.Plan) is null)
+        {
+            return Transition.NotFound(fleet, PlanCommands.NoPlan(change.Plan));
+        }
+
         FleetUser[] users = change.Selection is { } selection ? Select(fleet, selection) : [fleet.Users.Users[name]];
         long now = origin.TimeUnixMs;
         if (change.ExpectedState.Length > 0 && Array.Find(users, user => UserStates.Of(user, now) != change.ExpectedState) is { } other)
@@ -43,13 +48,13 @@ internal static class UserChanges
 
         return change.Removes
             ? Transition.Accepted(UserCommands.Without(fleet, users))
-            : Save(fleet, users, user => Purchases.Apply(fleet, user, change, now).ToRecord(), now);
+            : Save(fleet, users, user => Purchases.Apply(fleet, user, change, now).ToRecord(), origin, Purchases.KindOf(change));
     }
 
     /// <summary>Renews all the users of the command, or none.</summary>
     public static Transition Renew(FleetData fleet, RenewUsers renew, CommandOrigin origin) =>
         renew is { Seed.Length: SeedBytes, Selection.Steps.Count: <= UserCommands.MostUsers }
-            ? Save(fleet, Select(fleet, renew.Selection), user => Renew(user, renew, origin.TimeUnixMs), origin.TimeUnixMs)
+            ? Save(fleet, Select(fleet, renew.Selection), user => Renew(user, renew, origin.TimeUnixMs), origin, PurchaseKind.Edit)
             : Transition.Invalid(fleet, "The seed or the selection of the renewal is malformed.");
 
     private static UserRecord Renew(FleetUser user, RenewUsers renew, long nowUnixMs)
@@ -117,9 +122,15 @@ internal static class UserChanges
     private static FleetUser[] Select(FleetData fleet, UserSelection selection) =>
         [.. selection.Numbers().Distinct().Select(number => fleet.Users.ByNumber.GetValueOrDefault(number)).OfType<FleetUser>()];
 
-    private static Transition Save(FleetData fleet, FleetUser[] users, Func<FleetUser, UserRecord> change, long nowUnixMs)
+    private static Transition Save(
+        FleetData fleet,
+        FleetUser[] users,
+        Func<FleetUser, UserRecord> change,
+        CommandOrigin origin,
+        PurchaseKind kind
+    )
     {
-        var batch = new UserBatch(fleet, nowUnixMs);
+        var batch = new UserBatch(fleet, origin);
         foreach (FleetUser user in users)
         {
             UserRecord changed = change(user);
@@ -128,7 +139,7 @@ internal static class UserChanges
                 return Transition.Invalid(fleet, $"A new value for {user.Name} is malformed or out of range, so nothing was done.");
             }
 
-            if (batch.Save(user, FleetUser.From(changed)) is { } conflict)
+            if (batch.Save(user, FleetUser.From(changed), kind) is { } conflict)
             {
                 return Transition.Refused(fleet, conflict);
             }

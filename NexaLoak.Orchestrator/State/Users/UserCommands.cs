@@ -45,7 +45,7 @@ internal static class UserCommands
             return Transition.Invalid(fleet, "A user's name, UUID, time or note is malformed, or there are too many.");
         }
 
-        var batch = new UserBatch(fleet, origin.TimeUnixMs);
+        var batch = new UserBatch(fleet, origin);
         foreach (UserRecord record in save.Users)
         {
             FleetUser? known = batch.Find(record.Name);
@@ -79,7 +79,8 @@ internal static class UserCommands
                 AddedUnixMs = known?.AddedUnixMs ?? origin.TimeUnixMs,
                 CountedFromUnixMs = record.CountedFromUnixMs != 0 ? record.CountedFromUnixMs : known?.CountedFromUnixMs ?? origin.TimeUnixMs,
             };
-            if (batch.Save(known, isEnabled ? user : WithoutNewFields(user)) is { } conflict)
+            PurchaseKind kind = known is null ? PurchaseKind.Sale : PurchaseKind.Edit;
+            if (batch.Save(known, isEnabled ? user : WithoutNewFields(user), kind) is { } conflict)
             {
                 return Transition.Refused(fleet, conflict);
             }
@@ -94,7 +95,7 @@ internal static class UserCommands
 
     /// <summary>An operator changes some fields of a user.</summary>
     public static Transition Patch(FleetData fleet, PatchUser patch, CommandOrigin origin) =>
-        Patches.Expand(fleet, patch, origin.TimeUnixMs) is { } save
+        Patches.Expand(fleet, Purchases.KeepLimit(fleet, patch, origin), origin.TimeUnixMs) is { } save
             ? Save(fleet, save, origin)
             : Transition.NotFound(fleet, NoUser(patch.Name));
 

@@ -40,7 +40,7 @@ internal static class UserImports
         }
 
         bool hasLinks = RevisionInputs.IsEnabled(fleet);
-        var batch = new UserBatch(fleet, origin.TimeUnixMs);
+        var batch = new UserBatch(fleet, origin);
         Dictionary<ulong, ImportBaseline> baselines = [];
         Dictionary<ulong, UserTraffic> traffic = [];
         foreach (ImportedUser entry in import.Users)

@@ -12,6 +12,7 @@ internal sealed class UsersStatePart : IStatePart
         snapshot.Users = fleet.Users.ToRecord();
         snapshot.Devices = fleet.Devices.ToRecord();
         snapshot.HardwareIdMode = fleet.HardwareIdMode;
+        snapshot.Plans.AddRange(fleet.Plans.Values.Select(plan => plan.ToRecord()));
         snapshot.ImportBaselines.AddRange(UserImports.Encode(fleet));
         snapshot.PanelLinks.AddRange(fleet.PanelLinks.Values);
     }
@@ -23,6 +24,9 @@ internal sealed class UsersStatePart : IStatePart
             Users = FleetUsers.From(snapshot.Users),
             Devices = FleetDevices.From(snapshot.Devices),
             HardwareIdMode = snapshot.HardwareIdMode,
+            Plans = FleetData.Empty.Plans.AddRange(
+                snapshot.Plans.Select(plan => KeyValuePair.Create(UserNames.Fold(plan.Name), new Plan(plan.Name).With(plan)))
+            ),
             ImportBaselines = UserImports.Decode(fleet, snapshot.ImportBaselines),
             PanelLinks = FleetData.Empty.PanelLinks.AddRange(snapshot.PanelLinks.Select(link => KeyValuePair.Create(link.Id, link))),
         };

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
@@ -23,7 +22,7 @@ internal static class UserEvents
 
             if (!ReferenceEquals(old, user))
             {
-                string?[] actions = old is null ? [WebhookEvent.Created] : [Edit(old, user), StatusChange(old, user, now)];
+                string?[] actions = old is null ? [WebhookEvent.Created] : [Edit(old, user, command), StatusChange(old, user, now)];
                 foreach (string action in actions.OfType<string>())
                 {
                     yield return new(action, user.Number, user.Name, author, now);
@@ -43,9 +42,9 @@ internal static class UserEvents
         }
     }
 
-    private static string? Edit(FleetUser old, FleetUser user) =>
+    private static string? Edit(FleetUser old, FleetUser user, Command command) =>
         old.SubscriptionToken != user.SubscriptionToken ? WebhookEvent.Revoked
-        : old.CountedFromUnixMs != user.CountedFromUnixMs ? WebhookEvent.UsageReset
+        : old.CountedFromUnixMs != user.CountedFromUnixMs && command.UndoPurchase is null ? WebhookEvent.UsageReset
         : old with { UsedUpUntilUnixMs = user.UsedUpUntilUnixMs, NeedsExactName = user.NeedsExactName } != user ? WebhookEvent.Updated
         : null;
 
@@ -67,8 +66,8 @@ internal static class UserEvents
             return 0;
         }
 
-        (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
-        return (uint)UInt128.Min(100, ((UInt128)up + down) * 100 / Quota.Limit(user, nowUnixMs));
+        var balance = Balance.Of(user, fleet.Traffic, nowUnixMs);
+        return (uint)UInt128.Min(100, (UInt128)balance.UsedBytes * 100 / balance.LimitBytes);
     }
 
     // The users with a quota in a traffic report.

@@ -143,6 +143,29 @@ public sealed class UserChatTests
     }
 
     [Test]
+    public async Task A_plan_is_sold_and_renewed_and_a_double_tap_undoes_once()
+    {
+        await _fleet.Connect().V2Async("POST", "plans", """{ "name": "Один год", "days": 365, "quotaText": "600GB", "onHold": true }""");
+        Assert.That((await SayAsync("plans")).Text, Is.EqualTo("Один год: 365 days from the first use, 600 GB"));
+        Assert.That((await SayAsync("add Ivan P plan=один год")).Text, Does.StartWith("Ivan P: 365 days from the first use, 600 GB"));
+        await ConfirmAsync("renew Ivan P");
+        await ConfirmAsync("renew Ivan P plan=Один год");
+
+        ChatAnswer preview = await SayAsync("undo Ivan P");
+        await SayAsync(preview.Confirm!);
+        await SayAsync(preview.Confirm!);
+
+        Assert.That(preview.Text, Does.StartWith("This would undo").And.Contain("730 days"));
+        Assert.That(
+            (await SayAsync("purchases Ivan P")).Text,
+            Does.Match(
+                @"^Ivan P: .+ left, 730 days from the first use\n"
+                    + @".+renewal, plan Один год, 365 days, 600 GB, by .+\(telegram\)\n.+sale, [^\n]+$"
+            )
+        );
+    }
+
+    [Test]
     public async Task A_confirmation_does_not_reach_another_user_who_has_taken_the_name()
     {
         await SayAsync("add first");

@@ -13,7 +13,25 @@ internal static class UserCommandGenerator
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
     public static Gen<Command> Users() =>
         Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), RenewMany(), Remove(), Report(), Traffic(), Correct(),
-            Rename(), Fetch(), HardwareIds());
+            Rename(), Fetch(), HardwareIds(), Plans());
+
+    private static Gen<Command> Plans() =>
+        from name in Name
+        from plan in Gen.Elements("monthly", "Monthly", "")
+        from term in Gen.Elements(0L, 1_000, -1, long.MaxValue)
+        from day in Gen.Elements(0U, 1U, 32U)
+        from flag in Gen.Elements(false, true)
+        from user in Gen.Choose(1, 3)
+        let record = new PlanRecord { Name = plan, TermMs = term, QuotaBytes = day, ResetDayOfMonth = day, IsOnHold = day == 1 }
+        let patch = new PatchUser { Name = name }
+        from command in Gen.Elements(
+            new Command { SavePlan = new SavePlan { Plan = record, IsNew = flag } },
+            new Command { RemovePlan = new RemovePlan { Name = plan } },
+            new Command { ChangeUsers = new ChangeUsers { Patch = patch, Purchase = Purchase.Renewal, Plan = plan } },
+            new Command { ChangeUsers = new ChangeUsers { Patch = patch, Purchase = Purchase.Renewal, Repeats = true } },
+            new Command { ChangeUsers = new ChangeUsers { Patch = patch, Plan = plan, LimitBytes = (ulong)term } },
+            new Command { UndoPurchase = new UndoPurchase { User = (ulong)user, Purchase = FleetBuilder.Time + day } })
+        select command;
 
     private static Gen<Command> HardwareIds() =>
         from user in Gen.Choose(1, 3)

@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Config;
@@ -188,7 +189,16 @@ internal sealed partial class ClientAppTests
 
     private static string PageFor(string browser, params ClientServer[] servers) =>
         UserPage.Of(
-            new PageContent("A&B", "", "https://x.test/t", [], servers, FleetUser.From(new UserRecord { Id = $"{Guid.Empty}" }), 0, 0)
+            new PageContent(
+                "A&B",
+                "",
+                "https://x.test/t",
+                [],
+                servers,
+                FleetUser.From(new UserRecord { Id = $"{Guid.Empty}" }),
+                FleetTraffic.None,
+                0
+            )
             {
                 System = ClientSystem.Of(browser),
             },

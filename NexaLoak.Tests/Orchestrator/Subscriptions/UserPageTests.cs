@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Users.Administration;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Links;
 using NUnit.Framework;
@@ -27,7 +28,16 @@ internal sealed class UserPageTests
         Port = 443,
         Id = "id",
     };
-    private static readonly PageContent Page = new("A&B", "https://t.me/acme", "https://x.test/t", [], [Server], Anna, 0, Now);
+    private static readonly PageContent Page = new(
+        "A&B",
+        "https://t.me/acme",
+        "https://x.test/t",
+        [],
+        [Server],
+        Anna,
+        FleetTraffic.None,
+        Now
+    );
 
     private static IEnumerable<TestCaseData> Inactive =>
         [
@@ -105,7 +115,7 @@ internal sealed class UserPageTests
     {
         const string Text = "\"x<b>";
         string page = UserPage.Of(
-            new PageContent(Text, Text, Text, [Text], [Server with { Title = Text, Host = Text }], Anna, 0, Now),
+            new PageContent(Text, Text, Text, [Text], [Server with { Title = Text, Host = Text }], Anna, FleetTraffic.None, Now),
             Text
         );
         Assert.That(page, Does.Contain("<svg").And.Not.Contain("<b>").And.Not.Contain("\"x"));

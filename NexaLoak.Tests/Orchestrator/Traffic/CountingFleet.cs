@@ -58,7 +58,7 @@ internal sealed class CountingFleet
 
     public ServerTraffic Server(int server) => State.Traffic.Servers.GetValueOrDefault($"n{server}", ServerTraffic.None);
 
-    public ulong Used(long at = Start) => Quota.Used(Anna, State.Traffic, at).Down;
+    public ulong Used(long at = Start) => Balance.Of(Anna, State.Traffic, at).DownloadBytes;
 
     public ulong Month(long at = Start) => Figures.Of(State.Traffic, at).Month;
 

@@ -27,8 +27,8 @@ public sealed class QuotaTests
         FleetUser anna = Anna(state);
         Assert.That((anna.IsServed(Now), anna.IsServed(Now + (30 * Day) - 1), anna.IsServed(Now + (30 * Day))), Is.EqualTo((false, false, true)));
         Assert.That(state.View.Fleet.Users.NextChange(Now), Is.EqualTo(Now + (30 * Day)));
-        Assert.That(Quota.Used(anna, state.View.Fleet.Traffic, Now), Is.EqualTo((0UL, 100UL)));
-        Assert.That(Quota.Used(anna, state.View.Fleet.Traffic, Now + (30 * Day)), Is.EqualTo((0UL, 0UL)));
+        Assert.That(Balance.Of(anna, state.View.Fleet.Traffic, Now) is { UploadBytes: 0, DownloadBytes: 100 });
+        Assert.That(Balance.Of(anna, state.View.Fleet.Traffic, Now + (30 * Day)).UsedBytes, Is.Zero);
     }
 
     [Test]

@@ -180,7 +180,7 @@ public sealed class TrafficReporterTests
         {
             _counter.Value = total;
             await (Task)Pass.Invoke(_reporter, [CancellationToken.None])!;
-            return Quota.Used(Anna, _log.State.View.Fleet.Traffic, Now).Down;
+            return Balance.Of(Anna, _log.State.View.Fleet.Traffic, Now).DownloadBytes;
         }
 
         public async ValueTask DisposeAsync()

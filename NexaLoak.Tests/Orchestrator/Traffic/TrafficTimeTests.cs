@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Clock;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
@@ -175,7 +176,7 @@ public sealed class TrafficTimeTests
         fleet.State = MembershipCommands.Confirm(fleet.State, new ConfirmNodes()).Fleet;
         Count(fleet, book, 7);
 
-        Assert.That(Quota.Used(fleet.State.Users.Users["clara"], fleet.State.Traffic, Start).Down, Is.Zero);
+        Assert.That(Balance.Of(fleet.State.Users.Users["clara"], fleet.State.Traffic, Start).DownloadBytes, Is.Zero);
         Assert.That(fleet.Used(), Is.EqualTo(7));
 
         ulong Add(string name, int id)

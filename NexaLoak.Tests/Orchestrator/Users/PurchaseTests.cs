@@ -1,4 +1,5 @@
-using Google.Protobuf;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
@@ -13,60 +14,6 @@ namespace NexaLoak.Tests.Orchestrator.Users;
 internal sealed class PurchaseTests
 {
     private const long Hour = TimeSpan.MillisecondsPerHour;
-
-    [Test]
-    public void A_year_of_purchases_loses_and_doubles_nothing([Values(0u, 7u, 30u)] uint resetDays, [Range(1, 8)] int seed)
-    {
-        var random = new Random(seed);
-        CountingFleet fleet = Sell(resetDays);
-        var account = new Account(resetDays * Day);
-        for (long now = Start + Hour; now < Start + (365 * Day); now += random.Next(1, 200) * Hour)
-        {
-            account.Pass(now);
-            (ulong bytes, long time) = ((ulong)random.Next(1, 90), random.Next(3) * 15 * Day);
-            switch (random.Next(8))
-            {
-                case 0:
-                    ulong plan = random.Next(3) == 0 ? bytes : 0;
-                    SendWithRetry(
-                        new()
-                        {
-                            Purchase = Purchase.Renewal,
-                            AddMs = time,
-                            AddBytes = plan,
-                        }
-                    );
-                    account.Renew(now, time, plan);
-                    break;
-                case 1:
-                    SendWithRetry(new() { Purchase = Purchase.TopUp, AddBytes = bytes });
-                    account.Balance += now < account.Expiry ? (long)bytes : 0;
-                    break;
-                case 2 when random.Next(4) == 0:
-                    SendWithRetry(new() { Patch = new() { ResetsUsage = true } });
-                    account.StartPeriod(now);
-                    break;
-                default:
-                    fleet.Pass(bytes, now);
-                    account.Balance -= (long)bytes;
-                    break;
-            }
-
-            Assert.That(
-                (fleet.Anna.ExpiresUnixMs, fleet.Anna.QuotaBytes, Left(fleet, now), fleet.Anna.IsServed(now)),
-                Is.EqualTo((account.Expiry, (ulong)account.Plan, account.Balance, now < account.Expiry && account.Balance > 0)),
-                $"hour {(now - Start) / Hour}"
-            );
-
-            void SendWithRetry(ChangeUsers change)
-            {
-                Command command = ForAnna(change);
-                (command.Action, command.RequestId) = ("extendUser", ByteString.CopyFrom([.. new byte[8], .. BitConverter.GetBytes(now)]));
-                fleet.Send(command, now);
-                fleet.Send(command, now + 1);
-            }
-        }
-    }
 
     [Test]
     public void An_early_renewal_on_a_calendar_schedule_takes_the_next_month_in_advance()
@@ -106,6 +53,182 @@ internal sealed class PurchaseTests
         fleet.Send(ForAnna(new() { Purchase = Purchase.Refund, AddBytes = 100 }), Start + 4);
 
         Assert.That((fleet.Anna.ExpiresUnixMs, Left(fleet, Start + Day)), Is.EqualTo((Start + (60 * Day), 130L)));
+    }
+
+    [Test]
+    public void Undoing_a_second_renewal_brings_back_the_reset_that_it_replaced()
+    {
+        CountingFleet fleet = Sell(resetDays: 30);
+        fleet.Pass(70);
+        fleet.Send(ForAnna(new() { Purchase = Purchase.Renewal, AddMs = 90 * Day }), Start + 1);
+        FleetUser renewed = fleet.Anna;
+        fleet.Send(ForAnna(new() { Purchase = Purchase.Renewal, AddMs = 90 * Day }), Start + 2);
+
+        fleet.Send(Undo(fleet), Start + 3);
+
+        Assert.That(fleet.Anna, Is.EqualTo(renewed));
+        Assert.That((Left(fleet, Start + 3), Quota.NextReset(fleet.Anna, Start + 3)), Is.EqualTo((130L, Start + (60 * Day))));
+    }
+
+    [Test]
+    public void An_undo_keeps_the_traffic_of_periods_that_only_the_undone_plan_has_ended()
+    {
+        CountingFleet fleet = Sell(resetDays: 30);
+        var daily = new PlanRecord
+        {
+            Name = "daily",
+            TermMs = 30 * Day,
+            QuotaBytes = 50,
+            ResetDays = 1,
+        };
+        fleet.Send(
+            new Command
+            {
+                SavePlan = new SavePlan { Plan = daily, IsNew = true },
+            }
+        );
+        fleet.Pass(1);
+        fleet.Send(ForAnna(new() { Purchase = Purchase.Renewal, Plan = "daily" }), Start + 1);
+        fleet.Pass(2, Start + 2);
+        fleet.Pass(4, Start + Day + 2);
+        fleet.Pass(8, Start + (2 * Day) + 2);
+
+        fleet.Send(Undo(fleet), Start + (2 * Day) + 3);
+
+        Assert.That((fleet.Used(Start + (3 * Day)), fleet.Anna.ResetDays, fleet.Anna.Plan), Is.EqualTo((15UL, 30U, "")));
+    }
+
+    [Test]
+    public void An_undo_keeps_the_servers_shares_and_later_changes_of_other_settings()
+    {
+        CountingFleet fleet = Sell(resetDays: 0);
+        fleet.Pass(10);
+        fleet.Send(ForAnna(new() { Purchase = Purchase.Renewal, AddMs = 30 * Day }), Start + 1);
+        fleet.Pass(20, Start + 2, server: 2);
+        fleet.Send(
+            ForAnna(
+                new()
+                {
+                    Patch = new()
+                    {
+                        Devices = 3,
+                        Groups = "vip",
+                        Note = "moved",
+                    },
+                }
+            ),
+            Start + 3
+        );
+
+        fleet.Send(Undo(fleet), Start + 4);
+
+        Assert.That(fleet.State.Traffic.Users[1].Latest.Shares, Is.EqualTo((UsageShare[])[new(1, 0, 10), new(2, 0, 20)]));
+        Assert.That(
+            (fleet.Anna.ExpiresUnixMs, fleet.Anna.Devices, fleet.Anna.Groups, fleet.Anna.Note),
+            Is.EqualTo((Start + (30 * Day), 3U, "vip", "moved"))
+        );
+    }
+
+    [Test]
+    public void A_repeated_undo_takes_back_no_further_purchase_and_the_sale_stays()
+    {
+        CountingFleet fleet = Sell(resetDays: 0);
+        fleet.Send(ForAnna(new() { Purchase = Purchase.TopUp, AddBytes = 10 }));
+        Command undo = Undo(fleet);
+
+        fleet.Send(undo);
+
+        Assert.That(fleet.TrySend(undo).Code, Is.EqualTo("purchase_not_latest"));
+        fleet.Send(Undo(fleet));
+        Assert.That(fleet.TrySend(Undo(fleet)).Code, Is.EqualTo("nothing_to_undo"));
+    }
+
+    [Test]
+    public void A_history_keeps_any_values_and_drops_its_oldest_entry([Range(1, 20)] int seed)
+    {
+        var random = new Random(seed);
+        PurchaseEntry[] entries = [.. Enumerable.Range(1, PurchaseHistory.MaxEntries + 1).Select(Entry)];
+
+        PurchaseHistory history = entries.Aggregate(default(PurchaseHistory), (all, entry) => all.Add(entry));
+
+        Assert.That(PurchaseHistory.From(history.ToBytes()).Entries, Is.EqualTo(entries[1..]));
+
+        long Number() => random.GetItems([0, 1, -1, Day, -30 * Day, long.MinValue, long.MaxValue, random.NextInt64()], 1)[0];
+        string? Text() => random.GetItems([null, "", "shop", "Год"], 1)[0];
+        PurchaseEntry Entry(int number) =>
+            new(Start + number, (PurchaseKind)random.Next(7), Text() ?? "")
+            {
+                Plan = Text() ?? "",
+                AddedMs = Number(),
+                Bytes = Number(),
+                Before = new(Number(), Number(), (ulong)Number(), (ulong)Number(), Number(), Number(), (uint)Number(), (uint)Number()),
+                HoldAfterMs = Number(),
+                StartsPeriod = Number() > 0,
+                UsedBytes = (ulong)Number(),
+                DayBytes = (ulong)Number(),
+                OldPlan = Text(),
+                OldTermMs = Number() > 0 ? random.Next(2) * Day : null,
+                OldDevices = Number() > 0 ? (uint)Number() : null,
+                OldGroups = Text(),
+            };
+    }
+
+    [Test]
+    public void An_exit_node_learns_nothing_of_plans_and_purchases()
+    {
+        CountingFleet fleet = Sell(resetDays: 0);
+        FleetUsers known = fleet.State.Users;
+        fleet.Send(
+            new Command
+            {
+                SavePlan = new SavePlan
+                {
+                    Plan = new PlanRecord { Name = "gold" },
+                    IsNew = true,
+                },
+            }
+        );
+
+        fleet.Send(ForAnna(new() { Plan = "gold" }));
+        fleet.Send(ForAnna(new() { Purchase = Purchase.TopUp, AddBytes = 10 }));
+
+        FleetData exit = Extract.For(fleet.State, "n2");
+        Assert.That((fleet.Anna.Plan, fleet.Anna.History.Entries.Count), Is.EqualTo(("gold", 3)));
+        Assert.That(exit.Plans, Is.Empty);
+        Assert.That(exit.Users.ByNumber[1], Is.EqualTo(known.Nameless.ByNumber[1]).And.Property(nameof(FleetUser.History)).Default);
+        Assert.That(ExitUsers.Changes(known, fleet.State.Users, usersPerPart: 10), Is.Empty);
+    }
+
+    [Test]
+    public void Before_version_7_a_replica_stores_no_term_plan_or_history()
+    {
+        var fleet = new CountingFleet();
+        fleet.State = fleet.State with { AgreedKinds = [.. fleet.State.AgreedKinds.Where(kind => kind < 700)], Users = FleetUsers.None };
+        var anna = new UserRecord
+        {
+            Name = "anna",
+            Id = $"{Guid.Empty}",
+            HoldMs = Day,
+            Plan = "gold",
+            TermMs = Day,
+            QuotaBytes = 5,
+        };
+
+        fleet.Send(new Command { SaveUsers = new SaveUsers { Users = { anna } } });
+        fleet.Send(
+            ForAnna(
+                new()
+                {
+                    Purchase = Purchase.Renewal,
+                    AddMs = Day,
+                    Plan = "gold",
+                    Repeats = true,
+                }
+            )
+        );
+        fleet.Send(ForAnna(new() { LimitBytes = 7 }));
+
+        Assert.That(fleet.Anna.ToRecord() is { Plan: "", TermMs: 0, History.IsEmpty: true, HoldMs: 2 * Day, QuotaBytes: 5 });
     }
 
     [Test]
@@ -170,52 +293,18 @@ internal sealed class PurchaseTests
         return fleet;
     }
 
-    private static long Left(CountingFleet fleet, long now) => (long)Quota.Limit(fleet.Anna, now) - (long)fleet.Used(now);
+    private static long Left(CountingFleet fleet, long now) =>
+        (long)Balance.Of(fleet.Anna, fleet.State.Traffic, now).LimitBytes - (long)fleet.Used(now);
+
+    private static Command Undo(CountingFleet fleet) =>
+        new()
+        {
+            UndoPurchase = new UndoPurchase { User = fleet.Anna.Number, Purchase = fleet.Anna.History.Latest!.UnixMs },
+        };
 
     private static Command ForAnna(ChangeUsers change)
     {
         (change.Patch ??= new()).Name = "anna";
         return new Command { ChangeUsers = change };
-    }
-
-    /// <summary>What the customer has paid for, as one balance and two dates.</summary>
-    private sealed class Account(long interval)
-    {
-        private long _refill = Start + interval;
-
-        public long Plan { get; private set; } = 100;
-
-        public long Balance { get; set; } = 100;
-
-        public long Expiry { get; private set; } = Start + (30 * Day);
-
-        public void Pass(long now)
-        {
-            while (interval > 0 && _refill <= now)
-            {
-                StartPeriod(_refill);
-            }
-        }
-
-        public void StartPeriod(long now) => (Balance, _refill) = (Plan, now + interval);
-
-        public void Renew(long now, long time, ulong plan)
-        {
-            if (now >= Expiry && time == 0)
-            {
-                return;
-            }
-
-            Plan = plan > 0 ? (long)plan : Plan;
-            if (now < Expiry)
-            {
-                (Balance, _refill, Expiry) = (Math.Max(Balance, 0) + Plan, _refill + interval, Expiry + time);
-            }
-            else
-            {
-                StartPeriod(now);
-                Expiry = now + time;
-            }
-        }
     }
 }

@@ -185,6 +185,41 @@ public sealed class UserAdministrationTests
         Assert.That((again.Status, again.Body), Is.EqualTo((200, first.Body)));
     }
 
+    [Test]
+    public async Task The_command_line_sells_renews_and_undoes_with_a_plan()
+    {
+        await RunAsync("plans add Monthly --duration 30d --quota 50GB --reset monthly --devices 2 --groups paid --on-hold");
+        await RunAsync("add buyer --plan monthly --devices 3");
+        Assert.That(
+            await RunAsync("plans edit monthly --quota 60GB --reset never --on-hold false"),
+            Is.EqualTo("Monthly: 30 days, 60 GB, 2 devices, in paid")
+        );
+        Assert.That(await RunAsync("show buyer"), Does.Contain("plan Monthly, in paid, 0 B of 50 GB used").And.Contain("0 of 3 devices"));
+
+        Assert.That(await RunAsync("extend buyer --renew"), Does.Contain("60 days").And.Contain("of 110 GB").And.Contain("of 2 devices"));
+        Assert.That(await RunAsync("undo buyer --dry-run"), Does.StartWith("This would undo"));
+        Assert.That(await RunAsync("undo buyer"), Does.Contain("renewal, plan Monthly, 30 days, 60 GB").And.Contain("50 GB left"));
+        Assert.That(await RunAsync("undo buyer", exitCode: 1), Does.Contain("no purchase to undo"));
+
+        await RunAsync("plans remove monthly");
+        Assert.That(await RunAsync("bulk extend buyer --renew --yes"), Does.StartWith("1 user was given a new period"));
+        Assert.That(await RunAsync("purchases buyer"), Does.StartWith("buyer: 100 GB left").And.Contain("60 days from the first use"));
+        Assert.That(await RunAsync("add nobody --plan monthly", exitCode: 1), Does.Contain("There is no plan monthly"));
+    }
+
+    [TestCase("1y", 365)]
+    [TestCase("2099-01-31", null)]
+    public async Task An_account_without_a_plan_renews_for_its_last_term_and_guesses_none(string expiry, int? days)
+    {
+        await RunAsync($"add term{days} --expires {expiry} --quota 2GB --reset 1d");
+        await RunAsync($"extend term{days} 3d");
+
+        ApiReply renewal = await _fleet.Connect().V2Async("POST", $"users/term{days}/extend", """{ "kind": "renewal" }""");
+
+        Assert.That(renewal.Status, Is.EqualTo(days is null ? 400 : 200), renewal.Body);
+        Assert.That((int?)renewal.Json["balance"]?["daysLeft"], Is.EqualTo((2 * days) + 3));
+    }
+
     [TestCase("n", 200)]
     [TestCase("y", 404)]
     public async Task Removal_asks_first_in_a_terminal(string answer, int status)

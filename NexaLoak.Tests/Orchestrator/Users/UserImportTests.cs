@@ -123,7 +123,13 @@ public sealed class UserImportTests
         Assert.That((again.Complete, again.Updated, fleet["dora"]), Is.EqualTo((true, 0, before)));
 
         fleet.Import("name,expires\ndora,60d", new(Update: true));
-        Assert.That(fleet["dora"], Is.EqualTo(before with { ExpiresUnixMs = Now + (60 * TimeSpan.MillisecondsPerDay) }));
+        Assert.That(
+            fleet["dora"] with
+            {
+                History = fleet["dora"].History.WithoutLatest(),
+            },
+            Is.EqualTo(before with { ExpiresUnixMs = Now + (60 * TimeSpan.MillisecondsPerDay) })
+        );
     }
 
     [Test]
@@ -161,7 +167,7 @@ public sealed class UserImportTests
 
         Assert.That(fleet.Users.Find("abc", Now) is { IsOff: true, ResetDayOfMonth: 1 }, Is.True);
         Assert.That(fleet["dora"].CredentialFor("shadowsocks"), Is.EqualTo("p"));
-        Assert.That((Quota.Used(fleet["dora"], fleet.Inner.Fleet.Traffic, Now).Down, result.Complete), Is.EqualTo((9UL, false)));
+        Assert.That((Balance.Of(fleet["dora"], fleet.Inner.Fleet.Traffic, Now).DownloadBytes, result.Complete), Is.EqualTo((9UL, false)));
     }
 
     [TestCase("1893456000.0", true)]

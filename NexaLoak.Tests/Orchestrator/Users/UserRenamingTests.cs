@@ -29,7 +29,7 @@ internal sealed class UserRenamingTests
 
         FleetUser renamed = fleet.State.Users.Find(anna.SubscriptionToken, Start)!;
         Assert.That(fleet.State.Users.Users.Values, Is.EqualTo(new[] { anna with { Name = "Anna B" } }));
-        Assert.That(Quota.Used(renamed, fleet.State.Traffic, Start).Down, Is.EqualTo(40));
+        Assert.That(Balance.Of(renamed, fleet.State.Traffic, Start).DownloadBytes, Is.EqualTo(40));
         Assert.That(fleet.State.Users.AccessChangesSince(before, Start, Start), Is.Empty);
         Assert.That(ExitUsers.Changes(before, fleet.State.Users, 1), Is.Empty);
     }

@@ -162,14 +162,11 @@ internal sealed class UserModel(World world)
 
         foreach (FleetUser user in fleet.Users.Users.Values)
         {
-            (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, world.UnixMs);
+            ulong used = Balance.Of(user, fleet.Traffic, world.UnixMs).UsedBytes;
             ulong passed = BytesOf(_users[user.Name]);
-            if (up + down != passed)
+            if (used != passed)
             {
-                world.Fail(
-                    Invariant.TrafficIsCounted,
-                    $"{user.Name} has passed {passed} bytes in this period, and {up + down} are counted."
-                );
+                world.Fail(Invariant.TrafficIsCounted, $"{user.Name} has passed {passed} bytes in this period, and {used} are counted.");
             }
 
             if (user.IsUsedUp(world.UnixMs) != passed >= QuotaBytes)

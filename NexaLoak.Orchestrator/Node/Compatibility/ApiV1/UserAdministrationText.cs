@@ -45,7 +45,7 @@ internal static class UserAdministrationText
         user.State switch
         {
             "disabled" => "\nThe user cannot connect until you enable the account.",
-            "expired" => "\nThe user cannot connect, because the account has expired. 'users extend NAME 30d --renew' starts a new period.",
+            "expired" => "\nThe user cannot connect, because the account has expired. 'users extend NAME --renew' starts a new period.",
             "quota_exceeded" =>
                 "\nThe user cannot connect, because the quota is used up. 'users extend' with --renew starts a new period, and with "
                     + "--top-up adds data to this one.",
@@ -82,7 +82,7 @@ internal static class UserAdministrationText
         string reason = result.Action switch
         {
             "extend" => "unlimited already",
-            ExtendUserRequest.Renewal => "expired, and no time was given",
+            ExtendUserRequest.Renewal => "no time was given, or there is no plan or term to repeat",
             ExtendUserRequest.TopUp => "expired or unlimited",
             "refund" => "no top-up or carried data",
             _ => "nothing to change",

@@ -52,7 +52,18 @@ internal static class UserText
     /// <summary>The user on one line.</summary>
     public static string Describe(UserResponse user, long nowUnixMs, bool showsSeen = false)
     {
-        string used = ByteSize.Describe(user.UploadBytes + user.DownloadBytes);
+        // A node of an earlier version sends no balance.
+        BalanceResponse balance = user.Balance
+            ?? new(
+                user.QuotaBytes + user.TopUpBytes,
+                user.UploadBytes + user.DownloadBytes,
+                null,
+                user.TopUpBytes,
+                user.ResetsAt,
+                null,
+                null
+            );
+        string used = ByteSize.Describe(balance.UsedBytes);
         string?[] parts =
         [
             StateOf(user),
@@ -63,13 +74,13 @@ internal static class UserText
                     $"for {TimeSpan.FromSeconds(hold).TotalDays:0.#} days from the first connection on"
                 )
             : null,
+            user.Plan is null ? null : $"plan {user.Plan}",
             user.Groups.Count > 0 ? $"in {Words.List(user.Groups)}" : null,
-            user.QuotaBytes is { } quota
-                ? $"{used} of {ByteSize.Describe(quota + user.TopUpBytes)} used"
-                    + (user.ResetsAt is null ? "" : $" until {Moment(user.ResetsAt)}")
-            : user.UploadBytes + user.DownloadBytes > 0 ? $"{used} used"
+            balance.LimitBytes is { } limit
+                ? $"{used} of {ByteSize.Describe(limit)} used" + (balance.ResetsAt is null ? "" : $" until {Moment(balance.ResetsAt)}")
+            : balance.UsedBytes > 0 ? $"{used} used"
             : null,
-            user.TopUpBytes > 0 ? $"with {ByteSize.Describe(user.TopUpBytes)} for this period only" : null,
+            balance.ExtraBytes > 0 ? $"with {ByteSize.Describe(balance.ExtraBytes)} for this period only" : null,
             user.MaxDevices is null
                 ? null
                 : string.Create(CultureInfo.InvariantCulture, $"{user.ConnectedDevices} of {user.MaxDevices} devices connected"),

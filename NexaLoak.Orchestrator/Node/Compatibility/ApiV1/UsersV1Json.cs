@@ -21,7 +21,8 @@ internal sealed record V1UserQuery(
     [property: Description("Instead of expires, text such as '+30d'.")] string? ExpiresText = null,
     [property: Description("Instead of quota, text such as '+10GB'.")] string? QuotaText = null,
     [property: Description("Instead of reset, text such as 'monthly:15'.")] string? ResetText = null,
-    [property: Description(ForceRequest.Meaning)] bool? Force = null
+    [property: Description(ForceRequest.Meaning)] bool? Force = null,
+    [property: Description("The plan that a new user buys, or that an existing one remembers.")] string? Plan = null
 )
 {
     /// <summary>The request with the same meaning.</summary>
@@ -51,6 +52,7 @@ internal sealed record V1UserQuery(
             QuotaText = QuotaText,
             ResetText = ResetText,
             Force = Force,
+            Plan = Plan,
             NullFields = Expires == 0 || (Expires is null && Hold == 0) ? [nameof(UserRequest.ExpiresAt)] : [],
         };
     }
@@ -112,6 +114,9 @@ internal class V1User
     public string Note => _user.Note;
     public uint? ResetDayOfMonth => _user.ResetDayOfMonth;
     public bool Online => _user.Online;
+    public string? Plan => _user.Plan;
+    public double? TermDays => _user.TermDays;
+    public BalanceResponse Balance => _user.Balance;
 }
 
 /// <summary>The same with links.</summary>

@@ -34,7 +34,7 @@ internal sealed class LostReadGuard(IRaft raft, TimeProvider time, ILogger<LostR
     {
         bool lowers =
             request.ExpiresAt?.ToUnixTimeMilliseconds() < user.ExpiresUnixMs
-            || (request.QuotaBytes > 0 && request.QuotaBytes < user.QuotaBytes);
+            || (request.LimitBytes > 0 && request.LimitBytes < Balance.Of(user, fleet.Traffic, Now).LimitBytes);
         long failover = fleet
             .Nodes.Values.Where(node => fleet.Server(node).IsDisconnected && fleet.Membership.Votes(node))
             .Select(node => node.ControlSinceUnixMs)

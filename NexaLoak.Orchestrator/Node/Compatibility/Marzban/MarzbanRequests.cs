@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Compatibility.Marzban;
@@ -36,11 +37,11 @@ internal static class MarzbanRequests
         string? status = body.String("status") is "" ? null : body.Choice("status", MarzbanValues.Statuses);
         string? strategy = body.Choice("data_limit_reset_strategy", "no_reset", "day", "week", "month", "year");
         bool? enabled = status is null or "limited" or "expired" ? null : status != "disabled";
-        ulong? quota = (ulong?)body.Number("data_limit", long.MaxValue);
+        ulong? limit = (ulong?)body.Number("data_limit", long.MaxValue);
         var request = new UserRequest(user.Name)
         {
             Enabled = enabled == user.IsOff ? enabled : null,
-            QuotaBytes = quota == user.QuotaBytes ? null : quota,
+            LimitBytes = limit == Balance.Of(user, FleetTraffic.None, nowUnixMs).LimitBytes ? null : limit,
             ResetDays = strategy is null || strategy == MarzbanValues.Strategy(user) ? null : MarzbanValues.ResetDays(strategy),
             Note = body.String("note") is { } note && note != user.Note ? note : null,
             Groups = GroupsFor(body.Section("inbounds"), user, inbounds),

@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Compatibility.Marzban;
@@ -56,8 +55,8 @@ internal static class MarzbanUserList
         return (descends ? option[1..] : option) switch
         {
             "username" => By(user => user.Name, StringComparer.OrdinalIgnoreCase),
-            "used_traffic" => By(user => Sum(Quota.Used(user, fleet.Traffic, nowUnixMs))),
-            "data_limit" => By(user => user.QuotaBytes),
+            "used_traffic" => By(user => Balance.Of(user, fleet.Traffic, nowUnixMs).UsedBytes),
+            "data_limit" => By(user => Balance.Of(user, fleet.Traffic, nowUnixMs).LimitBytes),
             "expire" => By(user => (ulong)user.ExpiresUnixMs),
             "created_at" => By(user => (ulong)user.AddedUnixMs),
             _ => throw OperatorException.Invalid($"\"{RequestBinder.Quote(option)}\" is not a valid sort option"),
@@ -65,7 +64,5 @@ internal static class MarzbanUserList
 
         IOrderedEnumerable<FleetUser> By<T>(Func<FleetUser, T> key, IComparer<T>? order = null) =>
             descends ? users.OrderByDescending(key, order) : users.OrderBy(key, order);
-
-        static ulong Sum((ulong Up, ulong Down) used) => used.Up + used.Down;
     }
 }

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 
@@ -11,6 +12,12 @@ internal sealed record ChatCommand(string Verb, Scopes Needs, string Help)
 {
     /// <summary>The route that answers, by the name that was said; <c>null</c> for what this node tells by itself.</summary>
     public Func<string, string>? Path { get; init; }
+
+    /// <summary>Answers through API v2, instead of a <see cref="Path"/>, from the name, the state and whether to preview.</summary>
+    public Func<OperatorClient, string, FleetData, bool, CancellationToken, Task<string>>? Call { get; init; }
+
+    /// <summary>What such a call would change, from the name and the state. The confirmation holds only while that is the same.</summary>
+    public Func<string, FleetData, string>? Subject { get; init; }
 
     /// <summary>Whether it makes no sense without a name.</summary>
     public bool NeedsName { get; init; }

@@ -113,7 +113,7 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
             ? new ChatAnswer($"You do not have permission to use '{verb}'. Ask the fleet's operator for access.")
             : command.NeedsName && name.Length == 0 ? new ChatAnswer($"{verb} {command.Help}")
             : verb == "login" ? new ChatAnswer(await CreateLoginLinkAsync(chat, message, cancellationToken).ConfigureAwait(false))
-            : command.Path is null ? new ChatAnswer(Tell(verb))
+            : command is { Path: null, Call: null } ? new ChatAnswer(Tell(verb))
             : await AskAsync(chat, message, command, name, consent, cancellationToken).ConfigureAwait(false);
     }
 
@@ -121,13 +121,14 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
     {
         try
         {
-            string path = command.Path!(name);
+            FleetData fleet = state.View.Fleet;
+            string path = command.Path?.Invoke(name) ?? $"{command.Verb} {name}";
             string author = $"{message.Author} ({chat.Kind})";
             string key = consent is null ? $"{chat.Kind} {message.Id}" : ChatConfirmation.KeyOf(consent, path);
             using var node = new OperatorClient(self.DataDirectory, author: author) { Key = key };
             if (!command.IsChange)
             {
-                return new ChatAnswer(await node.GetAsync(path, cancellationToken).ConfigureAwait(false));
+                return new ChatAnswer(await (CallAsync(isPreview: false) ?? node.GetAsync(path, cancellationToken)).ConfigureAwait(false));
             }
 
             if (command.IsAtOnce)
@@ -139,10 +140,10 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
             string asked = $"{command.Verb} {name}".TrimEnd();
             string preview = $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}dryRun=true";
             string selection = command.HasSelection ? await SelectAsync(preview, author, cancellationToken) : "";
-            string subject = selection + (command.NamesUser ? UserIn(preview) : "");
+            string subject = selection + (command.NamesUser ? UserIn(preview) : "") + command.Subject?.Invoke(name, fleet);
             if (consent is null)
             {
-                string effect = await node.PostAsync(preview, selection, cancellationToken);
+                string effect = await (CallAsync(isPreview: true) ?? node.PostAsync(preview, selection, cancellationToken));
                 return new ChatAnswer(effect, $"{asked} {ChatConfirmation.Create(time.GetUtcNow(), message.Id, subject)}");
             }
 
@@ -156,8 +157,10 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
                 return new ChatAnswer($"The matching users have changed, or this is already done. Send '{asked}' for a new preview.");
             }
 
-            string done = await node.PostAsync(path, selection, cancellationToken);
+            string done = await (CallAsync(isPreview: false) ?? node.PostAsync(path, selection, cancellationToken));
             return new ChatAnswer(command.Done.Length > 0 ? command.Done : done);
+
+            Task<string>? CallAsync(bool isPreview) => command.Call?.Invoke(node, name, fleet, isPreview, cancellationToken);
         }
         catch (OperatorException refusal)
         {

@@ -1,4 +1,7 @@
 using System.Globalization;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -11,9 +14,9 @@ namespace NexaLoak.Orchestrator.Features.Alerts;
 internal static class UserChatCommands
 {
     private const int PageSize = 20;
-    private const string SettingsHelp = "[expires=30d quota=50GB reset=monthly devices=2 groups=a,b note=TEXT]";
+    private const string SettingsHelp = "[plan=NAME expires=30d quota=50GB reset=monthly devices=2 groups=a,b note=TEXT]";
 
-    private static readonly string[] Settings = ["expires", "quota", "reset", "devices", "groups", "note"];
+    private static readonly string[] Settings = ["plan", "expires", "quota", "reset", "devices", "groups", "note"];
     private static readonly string[] Filters = ["search", "state", "group", "online", "expiring", "inactive", "low"];
 
     /// <summary>The commands, in the order of the help.</summary>
@@ -36,11 +39,28 @@ internal static class UserChatCommands
                 Heading = DescribeAdded,
             },
             Change("edit", $"NAME {SettingsHelp}: change a user", Edit),
-            Change("renew", "NAME 30d [50GB]: add time, and start a new quota period", text =>
-                $"{Extend(text, "renew NAME 30d")}&kind=renewal"
-            ),
+            Change("renew", "NAME [plan=NAME | 30d 50GB]: start a new period, by default with the account's plan or last term", Renew),
             Change("topup", "NAME 10GB: add traffic to the present period", text => $"{Extend(text, "topup NAME 10GB")}&kind=top_up"),
             Change("extend", "NAME 30d 10GB: add time, or raise the quota; -3d takes time back", text => Extend(text, "extend NAME 30d")),
+            new("plans", Scopes.Users, "list the plans")
+            {
+                Call = async (node, _, _, _, cancellation) =>
+                    AccountText.Describe((await node.CallAsync(PlanOperations.List, new(PlanCommands.MaxPlans), cancellation)).Items),
+            },
+            new("purchases", Scopes.Users, "NAME: show a user's balance and last purchases")
+            {
+                NeedsName = true,
+                Call = async (node, name, _, _, cancellation) =>
+                    AccountText.Purchases(await node.CallAsync(UserOperations.Get, new(name), cancellation)),
+            },
+            new("undo", Scopes.Users, "NAME: take back a user's latest purchase")
+            {
+                NeedsName = true,
+                IsChange = true,
+                Call = UndoAsync,
+                Subject = (name, fleet) =>
+                    UserLookup.Find(fleet.Users, name) is { } user ? $"{user.Number} {user.History.Latest?.UnixMs}" : "-",
+            },
             Change("disable", "NAME: disable a user", name => Named("edit", name) + "&off=true"),
             Change("enable", "NAME: enable a user", name => Named("edit", name) + "&off=false"),
             Change("reset", "NAME: reset a user's used traffic", name => Named("reset", name)),
@@ -86,8 +106,14 @@ internal static class UserChatCommands
     // It names missing limits too, so that a mistake is visible.
     private static string DescribeAdded(string text, FleetData fleet) =>
         UserLookup.Find(fleet.Users, NameWithTerms.Read(ChatArguments.Parse(text, Settings).Subject).Name) is { } user
-            ? $"{user.Name}: {(user.ExpiresUnixMs == 0 ? "no expiry" : $"until {Words.Moment(user.ExpiresUnixMs)}")}, "
-                + (user.QuotaBytes == 0 ? "unlimited traffic" : ByteSize.Describe(user.QuotaBytes))
+        && Balance.Of(user, fleet.Traffic, user.AddedUnixMs) is var balance
+            ? $"{user.Name}: "
+                + (
+                    balance.DaysLeft is not { } days ? "no expiry, "
+                    : balance.ExpiresUnixMs == 0 ? $"{Plural.Of(days, "day")} from the first use, "
+                    : $"until {Words.Moment(balance.ExpiresUnixMs)}, "
+                )
+                + (balance.LeftBytes is { } left ? ByteSize.Describe(left) : "unlimited traffic")
                 + (user.Devices == 0 ? "\n" : $", {Plural.Of((int)user.Devices, "device")}\n")
             : "";
 
@@ -95,6 +121,29 @@ internal static class UserChatCommands
     {
         var arguments = ChatArguments.Parse(text, Settings);
         return Named("edit", arguments.Subject) + Query(arguments);
+    }
+
+    private static string Renew(string text)
+    {
+        var arguments = ChatArguments.Parse(text, ["by", "plan"]);
+        (string name, string terms) = arguments.Options.ContainsKey("by")
+            ? new NameWithTerms(arguments.Subject, "")
+            : NameWithTerms.Read(arguments.Subject, mayEndInNumber: arguments.Options.Count > 0);
+        return $"{Named("extend", name)}{(terms.Length == 0 ? "" : Parameter("by", terms))}{Query(arguments)}&kind=renewal";
+    }
+
+    private static async Task<string> UndoAsync(
+        OperatorClient node,
+        string name,
+        FleetData fleet,
+        bool isPreview,
+        CancellationToken cancellationToken
+    )
+    {
+        // The fleet refuses the request unless this purchase exists, and is still the latest.
+        PurchaseResponse? latest = UserLookup.Get(fleet.Users, name).History.Latest?.ToResponse(isLatest: true);
+        UserResponse user = await node.CallAsync(UserOperations.UndoPurchase, new(name, latest?.Id ?? 0), cancellationToken, isPreview);
+        return AccountText.Undone(latest!, user, isPreview);
     }
 
     private static string Extend(string text, string example)
@@ -115,7 +164,7 @@ internal static class UserChatCommands
 
     private static string Bulk(string text)
     {
-        var arguments = ChatArguments.Parse(text, [.. Filters, "all", "by", "expires", "quota", "reset"]);
+        var arguments = ChatArguments.Parse(text, [.. Filters, "all", "by", "plan", "expires", "quota", "reset"]);
         string action = arguments.Subject.ToLowerInvariant() switch
         {
             "renew" => "extend&kind=renewal",

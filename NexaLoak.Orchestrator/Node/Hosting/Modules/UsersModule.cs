@@ -43,6 +43,7 @@ internal sealed class UsersModule : IFeatureModule
     {
         routes.MapUsers();
         routes.MapDevices();
+        routes.MapPlans();
         routes.MapUserTransfer();
     }
 }

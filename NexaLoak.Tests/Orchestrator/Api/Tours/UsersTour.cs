@@ -27,6 +27,18 @@ internal sealed class UsersTour : ITour
             new(UserOperations.List, """{ "state": "active" }""") { Contains = """ "total":0 """.Trim() },
             new(UserOperations.Extend, """{ "name": "shop/anna", "days": 1 }""") { Contains = "2099-02-01" },
             new(UserOperations.Extend, Anna, "400 invalid_request"),
+            new(PlanOperations.Create, """{ "name": "Month", "days": 30, "quotaText": "50GB" }""") { Contains = "53687091200" },
+            new(PlanOperations.Create, """{ "name": "month" }""", "409 already_exists"),
+            new(PlanOperations.Update, """{ "name": "month", "quotaBytes": null }""")
+            {
+                Contains = """ "days":30,"quotaBytes":null """.Trim(),
+            },
+            new(PlanOperations.List) { Contains = "Month" },
+            new(UserOperations.Extend, """{ "name": "shop/anna", "kind": "renewal", "plan": "month" }""") { Contains = "2099-03-03" },
+            new(UserOperations.UndoPurchase, """{ "name": "shop/anna", "purchase": 1 }""", "409 conflict"),
+            new(UserOperations.UndoPurchase, Anna) { Contains = "2099-02-01" },
+            new(PlanOperations.Delete, """{ "name": "month" }"""),
+            new(PlanOperations.Delete, """{ "name": "month" }""", "404 not_found"),
             new(UserOperations.Rename, """{ "name": "shop/anna", "newName": "shop/Anna" }""") { Contains = "shop/Anna" },
             new(UserOperations.Rename, """{ "name": "shop/anna", "newName": ".." }""", "400 invalid_request"),
             new(UserOperations.Usage, Anna),

@@ -107,7 +107,7 @@ public sealed class MarzbanApiTests
         Assert.That($"{user["links"]}", Does.Contain($"vless://{id}@").And.Contain("trojan://chosen-password@"));
         Assert.That(
             _fleet.State.Access.Audit[^1].ToString(),
-            Does.Contain("shop").And.Contain("quotaBytes=1500000000").And.Not.Contain(id)
+            Does.Contain("shop").And.Contain("limitBytes=1500000000").And.Not.Contain(id)
         );
         JsonNode revoked = await CallAsync("POST user/buyer/revoke_sub");
         Assert.That($"{revoked}", Does.Not.Contain(id).And.Not.Contain("chosen-password"));

@@ -14,6 +14,10 @@ export const operationNames: Record<string, [action: string] | [topic: string, a
   removeUserDevice: [t("Devices"), t("Remove")],
   setDevicePolicy: [t("Hardware IDs"), t("Edit")],
   resetUserUsage: [t("Reset usage")],
+  undoPurchase: [t("Undid a purchase")],
+  createPlan: [t("Added a plan")],
+  updatePlan: [t("Changed a plan")],
+  deletePlan: [t("Removed a plan")],
 
   drainServer: [t("Drained a server")],
   undrainServer: [t("Undrained a server")],

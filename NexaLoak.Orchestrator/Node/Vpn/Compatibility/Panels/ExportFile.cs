@@ -24,7 +24,7 @@ internal static class ExportFile
     /// <summary>Writes a user.</summary>
     public static void Write(Utf8JsonWriter json, FleetUser user, FleetTraffic traffic, long nowUnixMs)
     {
-        (ulong up, ulong down) = Quota.Used(user, traffic, nowUnixMs);
+        var balance = Balance.Of(user, traffic, nowUnixMs);
         UserTraffic counted = traffic.Users.GetValueOrDefault(user.Number) ?? UserTraffic.None;
         json.WriteStartObject();
         Text("name", user.Name);
@@ -40,12 +40,14 @@ internal static class ExportFile
         Time("createdAt", user.AddedUnixMs);
         Time("expiresAt", user.ExpiresUnixMs);
         Number("onHoldMs", (ulong)user.HoldMs);
+        Text("plan", user.Plan);
+        Number("termMs", (ulong)user.TermMs);
         Number("deviceLimit", user.Devices);
         Number("quotaBytes", user.QuotaBytes);
-        Number("topUpBytes", Quota.TopUp(user, nowUnixMs));
+        Number("topUpBytes", balance.ExtraBytes);
         Time("topUpUntil", user.TopUpUntilUnixMs > nowUnixMs ? user.TopUpUntilUnixMs : 0);
         Time("firstResetAt", user.FirstResetUnixMs > nowUnixMs ? user.FirstResetUnixMs : 0);
-        Number("usedBytes", up + down);
+        Number("usedBytes", balance.UsedBytes);
         Time("usedSince", Quota.PeriodAt(user, nowUnixMs));
         Number("resetDays", user.ResetDays);
         Number("resetDayOfMonth", user.ResetDayOfMonth);
@@ -109,6 +111,8 @@ internal static class ExportFile
                     AddedUnixMs = row.Time("createdAt"),
                     ExpiresUnixMs = row.Time("expiresAt"),
                     HoldMs = row.Signed("onHoldMs"),
+                    Plan = row.Exact("plan"),
+                    TermMs = row.Signed("termMs"),
                     Devices = row.Amount("deviceLimit"),
                     QuotaBytes = row.Bytes("quotaBytes"),
                     TopUpBytes = row.Bytes("topUpBytes"),

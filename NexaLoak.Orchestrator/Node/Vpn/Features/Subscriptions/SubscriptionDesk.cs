@@ -63,7 +63,7 @@ internal sealed class SubscriptionDesk(
         bool hasFailover = form is SubscriptionForm.Xray or SubscriptionForm.SingBox or SubscriptionForm.Clash;
         ParsedConfig config = ConfigOf(fleet);
         PanelUrls? panel = PanelUrls.For(query.Token, user, fleet);
-        (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, now);
+        var balance = Balance.Of(user, fleet.Traffic, now);
         IReadOnlyList<OrderedServer> order = ServerOrder.For(fleet, user, query.Network, query.Country, now, hasFailover);
         IReadOnlyList<ClientServer> direct =
         [
@@ -101,7 +101,7 @@ internal sealed class SubscriptionDesk(
         (string type, string body) = form switch
         {
             SubscriptionForm.Page => ("text/html; charset=utf-8", UserPage.Of(
-                new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, UniqueTitles.For(all), user, up + down, now)
+                new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, UniqueTitles.For(all), user, fleet.Traffic, now)
                 {
                     System = ClientSystem.Of(query.Agent),
                     RecommendedApp = fleet.Branding.App,
@@ -118,7 +118,8 @@ internal sealed class SubscriptionDesk(
             ["profile-update-interval"] = UpdateHours.ToString(CultureInfo.InvariantCulture),
             ["subscription-userinfo"] = string.Create(
                 CultureInfo.InvariantCulture,
-                $"upload={up}; download={down}; total={Quota.Limit(user, now)}; expire={user.ExpiresUnixMs / 1_000}"),
+                $"upload={balance.UploadBytes}; download={balance.DownloadBytes}; total={balance.LimitBytes}; "
+                    + $"expire={balance.ExpiresUnixMs / 1_000}"),
             ["profile-web-page-url"] = address,
             ["cache-control"] = "no-store",
 

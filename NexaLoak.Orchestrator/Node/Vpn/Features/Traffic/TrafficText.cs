@@ -58,10 +58,10 @@ internal static class TrafficText
     /// <summary>What a user has taken, and of how much; empty for a user who has taken nothing and has no limit.</summary>
     public static string DescribeUse(FleetUser user, FleetTraffic traffic, long nowUnixMs)
     {
-        (ulong up, ulong down) = Quota.Used(user, traffic, nowUnixMs);
-        string period = Quota.NextReset(user, nowUnixMs) is not 0 and var reset ? $" until {Words.Moment(reset)}" : "";
-        return user.QuotaBytes > 0 ? $"{ByteSize.Describe(up + down)} of {ByteSize.Describe(Quota.Limit(user, nowUnixMs))} used{period}"
-            : up + down > 0 ? $"{ByteSize.Describe(up + down)} used"
+        var balance = Balance.Of(user, traffic, nowUnixMs);
+        string period = balance.ResetsUnixMs is not 0 and var reset ? $" until {Words.Moment(reset)}" : "";
+        return balance.LimitBytes > 0 ? $"{ByteSize.Describe(balance.UsedBytes)} of {ByteSize.Describe(balance.LimitBytes)} used{period}"
+            : balance.UsedBytes > 0 ? $"{ByteSize.Describe(balance.UsedBytes)} used"
             : "";
     }
 

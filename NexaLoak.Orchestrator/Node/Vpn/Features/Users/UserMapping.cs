@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -13,7 +14,7 @@ internal static class UserMapping
     /// <summary>The user without links.</summary>
     public static UserResponse ToResponse(FleetUser user, FleetData fleet, long nowUnixMs)
     {
-        (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
+        var balance = Balance.Of(user, fleet.Traffic, nowUnixMs);
         UserTraffic traffic = fleet.Traffic.Users.GetValueOrDefault(user.Number, UserTraffic.None);
         return new UserResponse(
             user.Name,
@@ -26,8 +27,8 @@ internal static class UserMapping
             user.Groups.Split(',', StringSplitOptions.RemoveEmptyEntries),
             MaxDevices: user.Devices == 0 ? null : user.Devices,
             ConnectedDevices: user.Devices == 0 ? null : fleet.Devices.CountOf(user.Number),
-            up,
-            down,
+            balance.UploadBytes,
+            balance.DownloadBytes,
             QuotaBytes: user.QuotaBytes == 0 ? null : user.QuotaBytes,
             ResetDays: user.ResetDays == 0 ? null : user.ResetDays,
             ResetsAt: Timestamp.OrNull(Quota.NextReset(user, nowUnixMs)),
@@ -35,7 +36,12 @@ internal static class UserMapping
             user.Note
         )
         {
-            TopUpBytes = Quota.TopUp(user, nowUnixMs),
+            TopUpBytes = balance.ExtraBytes,
+            Balance = balance.ToResponse(),
+            Plan = user.Plan.NullIfEmpty(),
+            TermDays = PlanMapping.Days(user.TermMs),
+            CanRenew = Purchases.CanRepeat(fleet, user),
+            RenewalDays = PlanMapping.Days(fleet.FindPlan(user.Plan)?.TermMs ?? user.TermMs),
             Online = traffic.IsOnline(nowUnixMs),
             RefusedDevices = fleet.Devices.CountRefused(user.Number),
             LastFetchAt = Timestamp.OrNull(traffic.FetchedUnixMs),
@@ -43,6 +49,10 @@ internal static class UserMapping
             ResetDayOfMonth = user.ResetDayOfMonth == 0 ? null : user.ResetDayOfMonth,
         }.WithProtocolCredentials(user);
     }
+
+    /// <summary>The user's purchases, the latest first.</summary>
+    public static PurchaseResponse[] PurchasesOf(FleetUser user) =>
+        [.. Enumerable.Reverse(user.History.Entries).Select((entry, index) => entry.ToResponse(isLatest: index == 0))];
 
     /// <summary>The response with the separate credentials of a user, or with none.</summary>
     public static UserResponse WithProtocolCredentials(this UserResponse response, FleetUser? user) =>

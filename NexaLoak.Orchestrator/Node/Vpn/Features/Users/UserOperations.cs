@@ -78,6 +78,14 @@ internal static class UserOperations
         (users, request, cancellation) => users.ExtendAsync(request, cancellation)
     );
 
+    public static readonly ApiOperation<UndoPurchaseRequest, UserResponse> UndoPurchase = Change<UndoPurchaseRequest>(
+        "undoPurchase",
+        "POST /users/{name}/undo-purchase",
+        "Take back an account's latest purchase. The usage since then stays.",
+        request => request.Name,
+        (users, request, cancellation) => users.UndoPurchaseAsync(request, cancellation)
+    );
+
     public static readonly ApiOperation<NameRequest, UserUsageResponse> Usage = new(
         Json,
         "getUserUsage",
@@ -143,7 +151,22 @@ internal static class UserOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapUsers(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(List, Attention, Get, Create, Update, Rename, Extend, Usage, GetQrCode, Bulk, Renew, ResetUsage, Delete);
+        routes.MapOperations(
+            List,
+            Attention,
+            Get,
+            Create,
+            Update,
+            Rename,
+            Extend,
+            UndoPurchase,
+            Usage,
+            GetQrCode,
+            Bulk,
+            Renew,
+            ResetUsage,
+            Delete
+        );
 
     private static ApiOperation<TRequest, UserResponse> Change<TRequest>(
         string id,

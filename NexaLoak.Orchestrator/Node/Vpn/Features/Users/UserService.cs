@@ -47,7 +47,12 @@ internal sealed class UserService(
         };
 
     /// <summary>The user with links.</summary>
-    public UserResponse Get(string name) => WithCredentials(UserMapping.ToResponse(Find(name), requests.Fleet, NowUnixMs));
+    public UserResponse Get(string name)
+    {
+        FleetData fleet = requests.Fleet;
+        FleetUser user = UserLookup.Get(fleet.Users, name);
+        return WithCredentials(UserMapping.ToResponse(user, fleet, NowUnixMs) with { Purchases = UserMapping.PurchasesOf(user) });
+    }
 
     /// <summary>Adds the user's current UUID and links, unless the user has been removed.</summary>
     public UserResponse WithCredentials(UserResponse response)
@@ -109,23 +114,18 @@ internal sealed class UserService(
     public async Task<UserResponse> CreateAsync(UserRequest request, CancellationToken cancellationToken)
     {
         request = request with { Name = ReadName(request.Name) };
-        var added = new UserRecord
-        {
-            Name = request.Name,
-            Id = Guid.NewGuid().ToString(),
-            Token = Guid.NewGuid().ToString(),
-        };
 
         // A new user has no limit to add to, so "+30d" means 30 days.
         request = request with { ExpiresText = WithoutPlus(request.ExpiresText), QuotaText = WithoutPlus(request.QuotaText) };
         ChangeUsers change = ChangeMapping.ForUser(request, isOnHold: false, NowUnixMs);
-        await WaitForProtocolsAsync(change, cancellationToken);
+        await WaitForVersionAsync(change, cancellationToken);
         if (!FitsPatch(change))
         {
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, cancellationToken);
         }
 
-        UserChanges.Apply(added, change, NowUnixMs);
+        Plan? plan = request.Plan is null ? null : PlanMapping.Get(await updates.ReadAsync(cancellationToken), request.Plan);
+        UserRecord added = Sales.NewUser(request.Name, plan, change, NowUnixMs);
         await updates.SendAsync(
             new Command
             {
@@ -133,7 +133,7 @@ internal sealed class UserService(
             },
             cancellationToken
         );
-        return Get(request.Name) with { DeviceWarnings = gaps.For(request.MaxDevices, requests.Fleet) };
+        return Get(request.Name) with { DeviceWarnings = gaps.For(request.MaxDevices ?? plan?.Devices, requests.Fleet) };
     }
 
     /// <summary>Changes the given fields.</summary>
@@ -141,7 +141,13 @@ internal sealed class UserService(
     {
         FleetUser user = await FindAsync(request.Name, cancellationToken);
         ChangeUsers change = ChangeMapping.ForUser(request, user.HoldMs > 0, NowUnixMs);
-        await WaitForProtocolsAsync(change, cancellationToken);
+        await WaitForVersionAsync(change, cancellationToken);
+        if (change.HasLimitBytes && !PlanCommands.AreEnabled(requests.Fleet))
+        {
+            // Until an upgrade is finished, only the quota can be set.
+            change.Patch.QuotaBytes = Purchases.WithLimit(user, change.LimitBytes, NowUnixMs).QuotaBytes;
+        }
+
         bool affectsLinks =
             change
             is { Patch.HasGroups: true }
@@ -173,12 +179,20 @@ internal sealed class UserService(
     /// <summary>Adds time or data to what the user has when the change commits.</summary>
     public async Task<UserResponse> ExtendAsync(ExtendUserRequest request, CancellationToken cancellationToken)
     {
-        ChangeUsers change = ChangeMapping.ForExtension(request.Days, request.Bytes, request.By, request.Kind);
+        ChangeUsers change = ChangeMapping.ForExtension(request.Days, request.Bytes, request.By, request.Kind, request.Plan);
         if (request.Kind is not null)
         {
-            await requests.WaitForVersionAsync(6, cancellationToken);
-            FleetUser user = UserLookup.Get((await updates.ReadAsync(cancellationToken)).Users, request.Name);
-            if (Purchases.LacksTime(user, change, NowUnixMs))
+            await WaitForVersionAsync(change, cancellationToken);
+            FleetData fleet = await updates.ReadAsync(cancellationToken);
+            FleetUser user = UserLookup.Get(fleet.Users, request.Name);
+            if (change.Repeats && !Purchases.CanRepeat(fleet, user))
+            {
+                throw OperatorException.Invalid(
+                    Message.Of("no_term", $"{user.Name:name} has no plan or earlier term to repeat. Give a plan, or a time such as 30d.")
+                );
+            }
+
+            if (change is { Repeats: false, HasPlan: false } && Purchases.LacksTime(user, change, NowUnixMs))
             {
                 throw OperatorException.Invalid(
                     Message.Of(
@@ -190,6 +204,15 @@ internal sealed class UserService(
         }
 
         return await ChangeAsync(request.Name, change, cancellationToken);
+    }
+
+    /// <summary>Takes back the latest purchase.</summary>
+    public async Task<UserResponse> UndoPurchaseAsync(UndoPurchaseRequest request, CancellationToken cancellationToken)
+    {
+        FleetUser user = UserLookup.Get((await updates.ReadAsync(cancellationToken)).Users, request.Name);
+        var undo = new UndoPurchase { User = user.Number, Purchase = request.Purchase ?? user.History.Latest?.UnixMs ?? 0 };
+        await requests.SendAsync(new Command { UndoPurchase = undo }, cancellationToken);
+        return Get(user.Name);
     }
 
     /// <summary>Replaces the UUID and the token. During the grace period the old ones work, and lead to the new links.</summary>
@@ -276,8 +299,8 @@ internal sealed class UserService(
     private static bool FitsPatch(ChangeUsers change) =>
         change is { AddMs: 0, AddBytes: 0, ResetDayOfMonth: 0, Id: "", VmessId: "", TrojanPassword: "", ShadowsocksPassword: "" };
 
-    private Task WaitForProtocolsAsync(ChangeUsers change, CancellationToken cancellationToken) =>
-        change.Credentials.Any(one => one.Value.Length > 0) ? requests.WaitForVersionAsync(6, cancellationToken) : Task.CompletedTask;
+    private Task WaitForVersionAsync(ChangeUsers change, CancellationToken cancellationToken) =>
+        ChangeMapping.VersionFor(change) is { } version ? requests.WaitForVersionAsync(version, cancellationToken) : Task.CompletedTask;
 
     private async Task<UserResponse> ChangeAsync(string name, ChangeUsers change, CancellationToken cancellationToken)
     {

@@ -35,6 +35,10 @@ internal sealed record SheetColumn(int Index, string Field, string Unit, int Pre
             "lastseen lastseenat",
             "subscriptionurl",
             "nextresetat",
+            "plan planname тариф طرح پلن 套餐",
+            "termdays",
+            "extrabytes",
+            "leftbytes",
         ],
         (string names) => UserNames.Fold(names).Split(' ')
     );

@@ -1,3 +1,6 @@
+using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
@@ -8,12 +11,47 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels.Sheets;
 /// <param name="HasUuid">False if the UUID is generated.</param>
 internal sealed record SheetRow(bool HasTerm, bool HasUuid = false)
 {
-    // The export rounds a time on hold to hundredths of a day.
+    // Earlier exports round a time on hold to hundredths of a day.
     private const long HoldPrecisionMs = TimeSpan.MillisecondsPerDay / 100;
 
-    /// <summary>Completes what a row states less exactly than an existing user has it, so that a repeated import changes nothing.</summary>
-    public void Align(UserRecord row, FleetUser local)
+    private static readonly string[] PlanSettings = ["expiry", "quota", "reset schedule", "device limit", "groups"];
+
+    /// <summary>The import's settings that a row with a plan leaves empty.</summary>
+    public IReadOnlyList<string> Unstated { get; init; } = [];
+
+    /// <summary>Gives a row's user what its plan has for the empty settings, and returns how the row then states the user.</summary>
+    public SheetRow TakePlan(PanelUser user, FleetData fleet)
     {
+        UserRecord row = user.Record;
+        if (fleet.FindPlan(row.Plan) is not { } plan)
+        {
+            user.Lose(
+                Unstated.Contains("expiry") || Unstated.Contains("quota"),
+                $"the limits of the plan {row.Plan}, which the fleet does not have"
+            );
+            return this with { Unstated = [] };
+        }
+
+        UserRecord sold = plan.ApplyTo(FleetUser.From(new UserRecord()), row.AddedUnixMs).ToRecord();
+        foreach (string setting in PlanSettings.Intersect(Unstated))
+        {
+            ImportSetting.Named(setting).Copy(sold, row);
+        }
+
+        (row.Plan, row.TermMs) = (plan.Name, Unstated.Count > 0 ? plan.TermMs : row.TermMs);
+        return this with { HasTerm = HasTerm || (Unstated.Contains("expiry") && row.ExpiresUnixMs > 0), Unstated = [] };
+    }
+
+    /// <summary>Completes what a row states less exactly than an existing user has it, so that a repeated import changes nothing.</summary>
+    public void Align(UserRecord row, FleetUser local, long nowUnixMs)
+    {
+        if (Math.Abs(Quota.NextReset(FleetUser.From(row), nowUnixMs) - Quota.NextReset(local, nowUnixMs)) < TimeSpan.MillisecondsPerSecond)
+        {
+            row.CountedFromUnixMs = row.CountedFromUnixMs == 0 ? 0 : Quota.PeriodAt(local, nowUnixMs);
+            row.FirstResetUnixMs = local.FirstResetUnixMs;
+            row.TopUpBytes = row.TopUpBytes == local.ExtraBytesAt(nowUnixMs) ? local.TopUpBytes : row.TopUpBytes;
+        }
+
         row.ExpiresUnixMs += HasTerm ? local.AddedUnixMs - row.AddedUnixMs : 0;
         if (
             Math.Abs(row.ExpiresUnixMs - local.ExpiresUnixMs) < TimeSpan.MillisecondsPerSecond

@@ -2,6 +2,7 @@ using System.Globalization;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Protos;
@@ -29,6 +30,7 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
         ("device limit", ["devices"]),
         ("groups", ["groups"]),
         ("note", ["note"]),
+        ("top-up", ["extrabytes"]),
     ];
 
     /// <summary>The user's name.</summary>
@@ -63,11 +65,16 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
         (record.ResetDays, record.ResetDayOfMonth) = IsUnset("reset")
             ? default
             : ResetSchedule.Read(Amount("reset")) ?? throw Unreadable("reset", ResetSchedule.Problem);
-        if (record.ResetDays > 0 && Time("nextresetat") is > 0 and var next)
+        record.TopUpBytes = IsUnset("extrabytes")
+            ? 0
+            : ByteSize.Read(values.Amount(Cell("extrabytes"), "b")) ?? throw Unreadable("extrabytes", ByteSize.Problem);
+        if (record is not { ResetDays: 0, ResetDayOfMonth: 0 } && Time("nextresetat") is > 0 and var next)
         {
-            user.ResetEvery(record.ResetDays, next, nowUnixMs);
+            EndPeriodAt(record, next);
         }
 
+        ReadPlan(user);
+        user.Lose(!columns.ContainsKey("used") && !IsUnset("leftbytes"), "the data that is left: add a column 'used'");
         user.Lose(!columns.ContainsKey("reset") && !IsUnset("nextresetat"), "the reset schedule: add a column 'reset'");
         record.IsOff = IsOff(record);
         user.SetGroups(Text("groups").Split([',', ';'], StringSplitOptions.TrimEntries));
@@ -80,6 +87,40 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
         else
         {
             user.SetToken(token);
+        }
+    }
+
+    // The usage and the extra data belong to the period that ends then, also if an early renewal has prolonged it, or if it is over.
+    private void EndPeriodAt(UserRecord record, long endUnixMs)
+    {
+        long inside = Math.Min(nowUnixMs, endUnixMs - 1);
+        record.CountedFromUnixMs =
+            record.ResetDays > 0
+                ? Math.Clamp(endUnixMs - (record.ResetDays * TimeSpan.MillisecondsPerDay), 1, nowUnixMs)
+                : Quota.PeriodAt(FleetUser.From(record), inside);
+        record.FirstResetUnixMs = Quota.NextReset(FleetUser.From(record), inside) == endUnixMs ? 0 : endUnixMs;
+        record.TopUpUntilUnixMs = record is { TopUpBytes: > 0, HoldMs: 0 } ? endUnixMs : 0;
+    }
+
+    private void ReadPlan(PanelUser user)
+    {
+        string plan = Cell("plan") is "-" or "–" or "—" ? "" : UserNames.Clean(Text("plan"));
+        user.Record.Plan = UserCommands.IsName(plan) ? plan : "";
+        user.Lose(plan != user.Record.Plan, "the plan, whose name is too long or has several lines");
+        user.Record.TermMs = IsUnset("termdays")
+            ? 0
+            : (long)
+                (
+                    TypedDuration.Read(values.Amount(Cell("termdays"), "d")) ?? throw Unreadable("termdays", TypedDuration.Problem)
+                ).TotalMilliseconds;
+
+        // In an export, which has that column, an empty cell means that there is no limit.
+        if (user.Record.Plan.Length > 0 && !columns.ContainsKey("termdays"))
+        {
+            user.Row = user.Row! with
+            {
+                Unstated = [.. Settings.Where(one => one.Fields.All(field => Cell(field).Length == 0)).Select(one => one.Setting)],
+            };
         }
     }
 

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Net;
-using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
-using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
@@ -23,9 +21,9 @@ internal static class AccountCard
             : (text.Active, "");
         string facts = string.Concat(Facts(page, text).Select(fact => $"<div><dt>{fact.Label}</dt><dd>{fact.Value}</dd></div>"));
         string bar =
-            user.QuotaBytes == 0
+            page.Balance.LimitBytes == 0
                 ? ""
-                : $"""<progress aria-label="{text.Used}" value="{page.UsedBytes}" max="{Quota.Limit(user, now)}"></progress>""";
+                : $"""<progress aria-label="{text.Used}" value="{page.Balance.UsedBytes}" max="{page.Balance.LimitBytes}"></progress>""";
         string support =
             page.SupportUrl.Length == 0
                 ? ""
@@ -36,26 +34,25 @@ internal static class AccountCard
 
     private static IEnumerable<(string Label, string Value)> Facts(PageContent page, PageText text)
     {
-        (FleetUser user, long now) = (page.User, page.NowUnixMs);
+        (FleetUser user, Balance balance, long now) = (page.User, page.Balance, page.NowUnixMs);
         if (user.HoldMs == 0)
         {
             yield return (
                 user.IsExpired(now) ? text.ExpiredOn : text.ValidUntil,
-                user.ExpiresUnixMs == 0 ? text.NoLimit : Time(user.ExpiresUnixMs)
+                balance.ExpiresUnixMs == 0 ? text.NoLimit : Time(balance.ExpiresUnixMs)
             );
         }
 
-        double leftMs = user.HoldMs > 0 ? user.HoldMs : user.ExpiresUnixMs - now;
-        if (leftMs > 0)
+        if (balance.DaysLeft is > 0 and { } days)
         {
-            yield return (text.DaysLeft, Math.Ceiling(leftMs / TimeSpan.MillisecondsPerDay).ToString(CultureInfo.InvariantCulture));
+            yield return (text.DaysLeft, days.ToString(CultureInfo.InvariantCulture));
         }
 
-        yield return (text.Used, Size(page.UsedBytes));
-        yield return (text.Limit, user.QuotaBytes == 0 ? text.NoLimit : Size(Quota.Limit(user, now)));
-        if (Quota.NextReset(user, now) is > 0 and var reset && FleetRules.IsTime(reset) && !user.IsExpired(reset))
+        yield return (text.Used, Size(balance.UsedBytes));
+        yield return (text.Limit, balance.LimitBytes == 0 ? text.NoLimit : Size(balance.LimitBytes));
+        if (balance.ResetsUnixMs > 0)
         {
-            yield return (text.Reset, Time(reset));
+            yield return (text.Reset, Time(balance.ResetsUnixMs));
         }
 
         if (user.Devices > 0)

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Users.Administration;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Orchestrator.Xray.Profiles;
@@ -12,7 +13,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
 /// <param name="Announcements">The current announcements.</param>
 /// <param name="Servers">The user's entries, shown only while the account works.</param>
 /// <param name="User">The user. The page omits the name, which exit nodes must not learn.</param>
-/// <param name="UsedBytes">The usage in the current period.</param>
+/// <param name="Traffic">The fleet's traffic counters.</param>
 /// <param name="NowUnixMs">The time.</param>
 internal sealed record PageContent(
     string Title,
@@ -21,10 +22,13 @@ internal sealed record PageContent(
     IReadOnlyList<string> Announcements,
     IReadOnlyList<ClientServer> Servers,
     FleetUser User,
-    ulong UsedBytes,
+    FleetTraffic Traffic,
     long NowUnixMs
 )
 {
+    /// <summary>What the user has left.</summary>
+    public Balance Balance => Balance.Of(User, Traffic, NowUnixMs);
+
     /// <summary>The visitor's system; <c>null</c> if it is unknown.</summary>
     public ClientSystem? System { get; init; }
 

@@ -24,17 +24,22 @@ internal static class BulkChanges
         }
 
         await context.Get<FleetRequests>().WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, context.Cancellation);
-        if (request.Kind is not null)
+        if (ChangeMapping.VersionFor(change) is { } version)
         {
-            await context.Get<FleetRequests>().WaitForVersionAsync(6, context.Cancellation);
+            await context.Get<FleetRequests>().WaitForVersionAsync(version, context.Cancellation);
         }
 
         FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
+        if (change.Plan.Length > 0)
+        {
+            change.Plan = PlanMapping.Get(fleet, change.Plan).Name;
+        }
+
         FleetUser[] matched = Select(request, fleet, context);
         FleetUser[] changed = Array.FindAll(matched, user => change.Removes || Purchases.Apply(fleet, user, change, now) != user);
         change.Selection = UserSelections.Of(changed);
-        AccessImpact? impact = change.Patch is { HasGroups: true }
-            ? context.Get<ImpactCheck>().Require(fleet, changed.Select(user => UserChanges.Apply(user, change, now)), request.Force)
+        AccessImpact? impact = change is { Patch.HasGroups: true } or { Purchase: Purchase.Renewal, HasPlan: true } or { Repeats: true }
+            ? context.Get<ImpactCheck>().Require(fleet, changed.Select(user => Purchases.Apply(fleet, user, change, now)), request.Force)
             : null;
 
         // Only these two actions are meant to lock users out.
@@ -87,7 +92,11 @@ internal static class BulkChanges
             request.HoldSeconds != 0 && !request.Clears(nameof(request.HoldSeconds)),
             "To end the on-hold period of several users, set their expiry."
         );
-        ChangeUsers edit = ChangeMapping.ForSettings(request, isOnHold: false, nowUnixMs);
+        ChangeUsers edit = ChangeMapping.ForSettings(
+            request.Action == "extend" ? request with { Plan = null } : request,
+            isOnHold: false,
+            nowUnixMs
+        );
 
         // Equals cannot tell a setting that is cleared, such as a quota of 0, from one that is absent.
         bool hasSettings = edit.CalculateSize() > new ChangeUsers { Patch = new PatchUser() }.CalculateSize();
@@ -101,7 +110,7 @@ internal static class BulkChanges
         return request.Action switch
         {
             "edit" or "renew" => edit,
-            "extend" => ChangeMapping.ForExtension(request.Days, request.Bytes, request.By, request.Kind),
+            "extend" => ChangeMapping.ForExtension(request.Days, request.Bytes, request.By, request.Kind, request.Plan),
             "enable" or "disable" => new ChangeUsers { Patch = new PatchUser { IsOff = request.Action == "disable" } },
             "reset" => new ChangeUsers { Patch = new PatchUser { ResetsUsage = true } },
             "delete" => new ChangeUsers { Removes = true, ExpectedState = request.State ?? "" },

@@ -11,7 +11,9 @@ namespace NexaLoak.Orchestrator.Features.Users.Administration;
 /// <summary>Validates requests, and turns them into changes that do not name their users yet.</summary>
 internal static class ChangeMapping
 {
-    private static readonly Message NotDuration = Message.Of("not_duration", $"{TypedDuration.Problem}");
+    /// <summary>Follows a text that is no duration.</summary>
+    public static readonly Message NotDuration = Message.Of("not_duration", $"{TypedDuration.Problem}");
+
     private static readonly Message NotExpiry = Message.Of("not_expiry", $"{TypedExpiry.Problem}");
     private static readonly Message NotExtension = Message.Of("not_extension", $"{TypedExtension.Problem}");
     private static readonly Message NotRefundable = Message.Of(
@@ -25,6 +27,8 @@ internal static class ChangeMapping
     public static ChangeUsers ForUser(UserRequest request, bool isOnHold, long nowUnixMs)
     {
         ChangeUsers change = ForSettings(request, isOnHold, nowUnixMs);
+        Require(request is { LimitBytes: null } or { QuotaBytes: null, QuotaText: null }, "Give either 'limitBytes' or the quota.");
+        (request.Clears(nameof(request.LimitBytes)) ? 0 : request.LimitBytes).IfGiven(value => change.LimitBytes = value);
         request.Uuid.IfGiven(value => change.Id = ReadUuid(value, "uuid"));
         Given(request.VmessId, nameof(request.VmessId)).IfGiven(value => SetCredential(change, "vmess", value));
         Given(request.TrojanPassword, nameof(request.TrojanPassword)).IfGiven(value => SetCredential(change, "trojan", value));
@@ -50,12 +54,27 @@ internal static class ChangeMapping
         SetExpiry(change, settings, nowUnixMs);
         SetQuota(change, settings);
         SetSchedule(change, settings);
+        (settings.Clears(nameof(settings.Plan)) ? "" : settings.Plan).IfGiven(value => change.Plan = value);
         return change;
     }
 
     /// <summary>The change that adds time, data or both, or takes one back. With a kind, it is a renewal or a top-up.</summary>
-    public static ChangeUsers ForExtension(double? days, ulong? bytes, string? by, string? kind)
+    public static ChangeUsers ForExtension(double? days, ulong? bytes, string? by, string? kind, string? plan)
     {
+        if (kind is ExtendUserRequest.Renewal && (days, bytes, by) is (null, null, null))
+        {
+            Require(plan?.Trim() is not "", "The plan is empty. Give its name, or leave it out.");
+            var renewal = new ChangeUsers
+            {
+                Patch = new PatchUser(),
+                Purchase = Purchase.Renewal,
+                Repeats = plan is null,
+            };
+            plan.IfGiven(value => renewal.Plan = value);
+            return renewal;
+        }
+
+        Require(plan is null, "A plan needs a renewal (--renew), without a time or an amount of data.");
         ChangeUsers change = ForExtension(days, bytes, by);
         if (change.Purchase is Purchase.Refund)
         {
@@ -73,6 +92,12 @@ internal static class ChangeMapping
         Require(change is not { Purchase: Purchase.TopUp, AddBytes: 0 }, "A top-up needs an amount of data, such as 10GB.");
         return change;
     }
+
+    /// <summary>The fleet version that a change needs; <c>null</c> for none.</summary>
+    public static int? VersionFor(ChangeUsers change) =>
+        change.Plan.Length > 0 || change.Repeats ? PlanCommands.Version
+        : change.Purchase is not Purchase.Unspecified || change.Credentials.Any(one => one.Value.Length > 0) ? 6
+        : null;
 
     private static ChangeUsers ForExtension(double? days, ulong? bytes, string? by)
     {

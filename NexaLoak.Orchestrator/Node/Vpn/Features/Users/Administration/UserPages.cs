@@ -76,13 +76,11 @@ internal static class UserPages
         {
             "created" => user => (ulong)user.AddedUnixMs,
             "expires" => user => UnlimitedLast((ulong)user.ExpiresUnixMs),
-            "quota" => user => UnlimitedLast(user.QuotaBytes),
-            "usage" => user => Sum(Quota.Used(user, traffic, nowUnixMs)),
+            "quota" => user => UnlimitedLast(Balance.Of(user, traffic, nowUnixMs).LimitBytes),
+            "usage" => user => Balance.Of(user, traffic, nowUnixMs).UsedBytes,
             "lastSeen" => user => (ulong)(traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0),
             _ => _ => 0,
         };
 
     private static ulong UnlimitedLast(ulong limit) => limit == 0 ? ulong.MaxValue : limit;
-
-    private static ulong Sum((ulong Up, ulong Down) used) => used.Up + used.Down;
 }

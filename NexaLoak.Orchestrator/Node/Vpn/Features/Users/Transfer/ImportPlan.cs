@@ -45,6 +45,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
             return Skip(user, error);
         }
 
+        user.Row = user.Row?.TakePlan(user, fleet);
         UserRecord file = user.Record.Clone();
         file.Token = user.IsExported || file.Token.Length > 0 ? file.Token : Guid.NewGuid().ToString();
         if (!LinkSettings.IsEnabled(fleet))
@@ -202,18 +203,23 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
 
     private ImportedUserResponse Merge(PanelUser user, UserRecord file, FleetUser local, ImportBaseline baseline)
     {
-        user.Row?.Align(file, local);
+        user.Row?.Align(file, local, nowUnixMs);
         foreach (ImportSetting setting in user.Omitted)
         {
             setting.Copy(local.ToRecord(), file);
         }
 
+        // Other panels know no plans.
+        if (file is { Plan: "", TermMs: 0 })
+        {
+            (file.Plan, file.TermMs) = (local.Plan, local.TermMs);
+        }
+
         // An export of this fleet includes the traffic that is counted here already.
-        (ulong up, ulong down) = Quota.Used(local, fleet.Traffic, nowUnixMs);
         if (
             (user.IsExported || user.Row is not null)
             && file.CountedFromUnixMs <= Quota.PeriodAt(local, nowUnixMs)
-            && file.UsedBytes <= up + down
+            && file.UsedBytes <= Balance.Of(local, fleet.Traffic, nowUnixMs).UsedBytes
         )
         {
             file.UsedBytes = local.UsedBytes;

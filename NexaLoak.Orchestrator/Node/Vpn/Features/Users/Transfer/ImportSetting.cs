@@ -57,6 +57,7 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
             (from, to) =>
                 (to.TopUpBytes, to.TopUpUntilUnixMs, to.FirstResetUnixMs) = (from.TopUpBytes, from.TopUpUntilUnixMs, from.FirstResetUnixMs)
         ),
+        new("plan", user => $"{user.TermMs} {user.Plan}", (from, to) => (to.Plan, to.TermMs) = (from.Plan, from.TermMs)),
     ];
 
     private readonly string _unset = Value(new UserRecord());

@@ -21,7 +21,11 @@ internal static class RowValues
             MaxDevices: row.Devices == 0 ? null : row.Devices,
             row.Groups.Split(',', StringSplitOptions.RemoveEmptyEntries),
             row.Note
-        );
+        )
+        {
+            Plan = row.Plan.NullIfEmpty(),
+            ExtraBytes = row.TopUpBytes,
+        };
 
     /// <summary>A phrase for each value that is set. The time and the data are always named.</summary>
     public static string[] Describe(ImportedValues row)
@@ -29,10 +33,12 @@ internal static class RowValues
         string?[] phrases =
         [
             row.Enabled ? null : "disabled",
+            row.Plan is { } plan ? $"plan {plan}" : null,
             row.HoldSeconds is { } seconds ? $"on hold, with {Days(seconds)} from the first use"
             : row.ExpiresAt is { } expiry ? $"expires {Words.Moment(expiry.ToUnixTimeMilliseconds())}"
             : "never expires",
             row.QuotaBytes is { } quota ? $"quota {ByteSize.Describe(quota)}" : "unlimited data",
+            row.ExtraBytes > 0 ? $"{ByteSize.Describe(row.ExtraBytes)} extra" : null,
             row.UsedBytes > 0 ? $"{ByteSize.Describe(row.UsedBytes)} used" : null,
             row.ResetDayOfMonth is { } day ? $"reset on day {day} of each month"
             : row.ResetDays is { } days ? $"reset every {Plural.Of(days, "day")}"

@@ -16,7 +16,7 @@ internal static class UserExport
     private const int BufferBytes = 32 << 10;
     private const string CsvHeader =
         "name,state,uuid,createdAt,expiresAt,onHoldDays,quotaBytes,usedBytes,nextResetAt,deviceLimit,lastSeenAt,groups,note,"
-        + "reset,subscriptionUrl";
+        + "reset,subscriptionUrl,plan,termDays,extraBytes,leftBytes";
 
     /// <summary>Writes the JSON that an import reads, with the keys for other panels' subscription URLs.</summary>
     public static async Task WriteJsonAsync(Stream target, FleetData fleet, IFleetSecrets secrets, long nowUnixMs)
@@ -58,7 +58,7 @@ internal static class UserExport
         await csv.WriteLineAsync(CsvHeader);
         foreach (FleetUser user in fleet.Users.Users.Values)
         {
-            (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
+            var balance = Balance.Of(user, fleet.Traffic, nowUnixMs);
             string[] cells =
             [
                 TextCell(user.Name),
@@ -66,9 +66,9 @@ internal static class UserExport
                 user.Id,
                 Time(user.AddedUnixMs),
                 Time(user.ExpiresUnixMs),
-                TimeSpan.FromMilliseconds(user.HoldMs).TotalDays.ToString("0.##", CultureInfo.InvariantCulture),
+                Days(user.HoldMs),
                 $"{user.QuotaBytes}",
-                $"{up + down}",
+                $"{balance.UsedBytes}",
                 Time(Quota.NextReset(user, nowUnixMs)),
                 $"{user.Devices}",
                 Time(fleet.Traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0),
@@ -78,6 +78,10 @@ internal static class UserExport
                 : user.ResetDays > 0 ? $"{user.ResetDays}d"
                 : "",
                 subscriptionUrl(user),
+                TextCell(user.Plan),
+                user.TermMs == 0 ? "" : Days(user.TermMs),
+                $"{balance.ExtraBytes}",
+                $"{balance.LeftBytes}",
             ];
             await csv.WriteLineAsync(string.Join(',', cells));
         }
@@ -95,6 +99,13 @@ internal static class UserExport
             .Select((part, i) => (i == 0 ? !isPlain : part.TrimStart(' ', '"') is ['=' or '+' or '-' or '@', ..]) ? $"'{part}" : part);
         return $"\"{string.Join(';', parts).Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
+
+    // Nine decimals keep every millisecond. Three could be read as thousands.
+    private static string Days(long ms) =>
+        ((double)ms / TimeSpan.MillisecondsPerDay).ToString(
+            ms % TimeSpan.MillisecondsPerDay == 0 ? "0" : "F9",
+            CultureInfo.InvariantCulture
+        );
 
     private static string Time(long unixMs) =>
         Timestamp.OrNull(unixMs)?.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture) ?? "";
