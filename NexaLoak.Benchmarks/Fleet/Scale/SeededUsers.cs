@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Log;
 using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;
@@ -17,6 +18,20 @@ internal static class SeededUsers
     public const ulong Index = 1;
 
     private const long Day = TimeSpan.MillisecondsPerDay;
+
+    private static readonly Plan Quarter = new("quarter")
+    {
+        TermMs = 90 * Day,
+        QuotaBytes = 500_000_000_000,
+        ResetDays = 30,
+        Devices = 3,
+    };
+
+    private static readonly FleetData Shop = FleetData.Empty with
+    {
+        AgreedKinds = CommandKinds.Known,
+        Plans = FleetData.Empty.Plans.Add(Quarter.Name, Quarter),
+    };
 
     public static string NameOf(int number) => $"customer_{number}";
 
@@ -57,6 +72,9 @@ internal static class SeededUsers
                     QuotaBytes = 500_000_000_000,
                     ResetDays = 30,
                     Devices = 3,
+                    Plan = Quarter.Name,
+                    TermMs = Quarter.TermMs,
+                    History = HistoryUntil(now, random),
                 })
         );
         IEnumerable<KeyValuePair<ulong, UserTraffic>> traffic = users.ByNumber.Keys.Select(number =>
@@ -71,9 +89,8 @@ internal static class SeededUsers
                 }
             )
         );
-        return FleetData.Empty with
+        return Shop with
         {
-            AgreedKinds = CommandKinds.Known,
             Users = users with { NumbersGiven = (ulong)count },
             Traffic = FleetTraffic.None with { Users = FleetTraffic.None.Users.AddRange(traffic) },
         };
@@ -84,5 +101,27 @@ internal static class SeededUsers
                 .Aggregate(new Usage(start, 0, 0), (usage, server) =>
                     usage.Add((ulong)server, (ulong)random.Next(), 4UL * (ulong)random.Next())
                 );
+    }
+
+    // A full history: early and late renewals, and some top-ups, by a seller and a bot.
+    private static PurchaseHistory HistoryUntil(long now, Random random)
+    {
+        long time = now - (PurchaseHistory.MaxEntries * 100 * Day);
+        FleetUser user = Quarter.ApplyTo(FleetUser.From(new UserRecord { CountedFromUnixMs = time }), time);
+        PurchaseHistory history = default;
+        for (int count = 0; count < PurchaseHistory.MaxEntries; count++)
+        {
+            ChangeUsers change =
+                random.Next(4) == 0
+                    ? new() { Purchase = Purchase.TopUp, AddBytes = 20UL << 30 }
+                    : new() { Purchase = Purchase.Renewal, Repeats = true };
+            time = user.ExpiresUnixMs + random.NextInt64(-5 * Day, change.Repeats ? 2 * Day : 0);
+            user = user with { CountedFromUnixMs = Quota.PeriodAt(user, time), UsedBytes = (ulong)random.NextInt64(400_000_000_000) };
+            FleetUser paid = Purchases.Apply(Shop, user, change, time);
+            var origin = new CommandOrigin(1, 1, time) { Author = random.Next(4) == 0 ? "dashboard" : "123456789 (telegram)" };
+            (history, user) = (history.Add(PurchaseEntry.Of(Purchases.KindOf(change), user, paid, Shop.Traffic, origin)), paid);
+        }
+
+        return history;
     }
 }
