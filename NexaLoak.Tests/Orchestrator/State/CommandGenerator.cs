@@ -56,7 +56,7 @@ internal static class CommandGenerator
             // What takes several steps in the right order comes up more often.
             Begin(), Begin(), Begin(), Complete(), Complete(), Complete(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Leave(),
             GuestCommandGenerator.Guests(), Register(), Report(), Judge(), Domain(), Names(), Names(), Vpn(), VpnRolloutCommandGenerator.Rollouts(), Gen.Constant(new Command()), Agree(), ReportServices(), JudgeService(),
-            CheckCommandGenerator.Checks(), DomainHealth(), Renewals(),
+            CheckCommandGenerator.Checks(), QualityCommandGenerator.Quality(), DomainHealth(), Renewals(),
             WebhookCommandGenerator.Webhooks(), ContainmentCommandGenerator.Containment(),
             MembershipCommandGenerator.Join(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Vote(), MembershipCommandGenerator.Secrets(),
             MembershipCommandGenerator.Upgrade(), Bans(), Bans(), MachineCommandGenerator.Rent(), MachineCommandGenerator.Rent(),

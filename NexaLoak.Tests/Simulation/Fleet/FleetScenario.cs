@@ -40,6 +40,9 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
     /// <summary>How many spare addresses the operator buys for each own server.</summary>
     public int SpareAddresses { get; init; }
 
+    /// <summary>Whether the servers have TCP statistics, by which every third one is far from the users.</summary>
+    public bool HasFarServers { get; init; }
+
     public int CertificateDays { get; init; } = 90;
 
     public bool Autoscales { get; init; }
@@ -66,6 +69,7 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
             Spares = random.Next(4) == 0 ? 4 : 2,
             HasNat = random.Next(5) == 0,
             SpareAddresses = Math.Max(0, random.Next(5) - 2),
+            HasFarServers = seed % 2 == 1,
         };
         FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(_ => random.Next(2) == 0), .. Common, .. Packages];
 

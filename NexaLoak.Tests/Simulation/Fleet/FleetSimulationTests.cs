@@ -52,6 +52,7 @@ internal sealed class FleetSimulationTests
         nameof(ReportInstall),
         nameof(EndRollout),
         nameof(RequestEngine),
+        nameof(RateServers),
         AccessCheck.OldLinksWork,
         AddressCheck.SpareUsed,
         nameof(MoveServers),

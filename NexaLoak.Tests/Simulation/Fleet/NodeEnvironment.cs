@@ -16,6 +16,7 @@ using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions.Quality;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Membership;
@@ -138,6 +139,7 @@ internal static class NodeEnvironment
             .Use<IVpnReporter>(_ => server.Engine)
             .AddSingleton<FreezeModel>()
             .Use<IFreezeHost>(all => all.GetRequiredService<FreezeModel>())
+            .Use<ITcpStatistics>(_ => server.Clients)
             .Use<IInstallFiles>(_ => server.Installer)
             .Use<IEngineSupply>(_ => new InstalledEngine())
             // There is no engine that could test a template.

@@ -221,6 +221,8 @@ internal sealed class ReplicatedLog(World world)
                 or { ReportLoad: not null }
                 or { ReportConnections: not null }
                 or { RelayReport.Connections: not null }
+                or { ReportQuality: not null }
+                or { RelayReport.Quality: not null }
                 or { ReportFetches: not null }
                 or { RelayReport.Load: not null }
                 or { PauseOrders: not null }

@@ -52,6 +52,8 @@ internal sealed class Server(World world, int number)
 
     public EngineModel Engine => field ??= new EngineModel(this);
 
+    public ClientLines Clients => field ??= new ClientLines(world, this);
+
     public RootInstaller Installer => field ??= new RootInstaller(world, this);
 
     public bool HasBooted { get; set; }

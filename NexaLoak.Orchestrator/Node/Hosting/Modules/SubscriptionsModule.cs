@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions.Quality;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -17,12 +18,15 @@ internal sealed class SubscriptionsModule : IFeatureModule
         node.OnEveryNode(services => services.AddSingleton<ServerWays>().AddSingleton<ServerAssignment>());
         node.OnVoters(services => services.AddSingleton<SubscriptionDesk>());
         node.OnVoters(services => services.AddSingleton<PendingFetches>().AddSingleton<DeviceAdmission>().AddController<FetchReporter>());
+        node.OnEveryNode(services => services.AddSingleton<ITcpStatistics, KernelTcpStatistics>().AddController<QualityReporter>());
+        node.OnVoters(services => services.AddController<RatingController>());
         node.OnExitNodes(services => services.AddSingleton(new SubscriptionCache()).AddSingleton<ISubscriptions, ExitSubscriptions>());
         node.OnEveryNode(services =>
             services.AddController<AdminSiteController>().AddSingleton<IAdminSite>(all => all.GetRequiredService<AdminSiteController>())
         );
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
+            node.OnEveryNode(services => services.AddSingleton<TunnelNetworks>());
             node.OnEveryNode(services => services.AddController<SubscriptionGate>(), StartOrder.SubscriptionListener);
         }
 

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Subscriptions.Quality;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
@@ -86,6 +87,7 @@ internal static class Findings
         .. VpnRolloutFindings.Of(fleet, view), .. RealityKeyFindings.Of(fleet),
         .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
         .. RecoveryFileFindings.Of(fleet),
+        .. SlowServerFindings.Of(fleet),
     ];
 
     /// <summary>What the asked node complains about.</summary>

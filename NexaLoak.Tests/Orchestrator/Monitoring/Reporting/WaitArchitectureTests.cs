@@ -45,6 +45,7 @@ internal sealed class WaitArchitectureTests
             "ContainmentReview", // So is a private server without a vote. A lost voter has a finding of its own.
             "InterferenceFindings", // Blocked control targets harm no user. An outage has a finding of its own.
             "SeizureFindings", // A grace period ends at the time that the operator chose.
+            "SlowServerFindings", // Subscriptions already lead users to a better server, and the rating ends at a set time.
         ];
 
         Assert.That(Uses(@"Verdict\.Notice\("), Is.EquivalentTo(notices));

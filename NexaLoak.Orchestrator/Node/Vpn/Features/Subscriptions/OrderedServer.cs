@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
+using NexaLoak.Orchestrator.Fleet.Subscriptions.Quality;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
@@ -13,6 +14,9 @@ internal sealed record OrderedServer(FleetNode Node, ReachClass Obstacle, IReadO
 {
     /// <summary>Whether the direct way is named behind those through others: a ban has ended, and may come back.</summary>
     public bool IsOnTrial { get; init; }
+
+    /// <summary>How well it serves the asker.</summary>
+    public ServiceClass Class { get; init; }
 
     /// <summary>Finds out how a user gets to a server.</summary>
     /// <param name="fleet">The state.</param>

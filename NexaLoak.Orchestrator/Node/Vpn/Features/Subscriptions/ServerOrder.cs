@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Subscriptions.Quality;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Xray.Links;
@@ -9,13 +10,17 @@ using NexaLoak.Orchestrator.Xray.Links;
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>
-/// Decides which servers an app hears of, and in which order: pure functions. Those come first that its network reaches. Among equals the fleet's strategy decides. Without one each user has an order of
-/// his own, which stays: many apps take the first server, and all users would meet there.
+/// Decides which servers an app hears of, and in which order: pure functions. Those come first that its network reaches, and of
+/// them those that serve it well. Among equals the fleet's strategy decides. Without one each user has a fixed order: many apps take the
+/// first server, and all users would meet there.
 /// </summary>
 internal static class ServerOrder
 {
     // What an app's settings can get around comes before what they can't.
     private const int Last = 4;
+
+    // Spreads consecutive user numbers evenly over the percentages.
+    private const ulong LotSpread = 37;
 
     /// <summary>The servers for a user who asks from a network.</summary>
     /// <remarks>
@@ -46,15 +51,35 @@ internal static class ServerOrder
         })];
 
         // An empty list would take from the app what it has.
+        OrderedServer[] listed = Classify(fleet, serving.Length > 0 ? serving : all, user, network);
         return
         [
-            .. (serving.Length > 0 ? serving : all).OrderBy(server =>
+            .. listed.OrderBy(server =>
                 fleet.Server(server.Node).Role == ServerRole.Entry
                     ? RankOfEntry(server, country)
                     : hasFailover && !keepsBanned && server is { Obstacle: ReachClass.Unknown, Relays: [] } ? Rank(ReachClass.Ok)
-                    : Rank(server.Relays.Count > 0 ? ReachClass.Unknown : server.Obstacle))
-                .ThenByDescending(server => Disclosure.IsPrivate(fleet, server.Node)),
+                    : Rank(server.Relays.Count > 0 || IsReachedButPoor(server) ? ReachClass.Unknown : server.Obstacle))
+                .ThenByDescending(server => Disclosure.IsPrivate(fleet, server.Node))
+                .ThenBy(server => server.Class),
         ];
+
+        // Having users in the network is no reason to list a poor server before an untried one.
+        bool IsReachedButPoor(OrderedServer server) =>
+            !(hasFailover && !keepsBanned) && server is { Obstacle: ReachClass.Ok, Class: not ServiceClass.Good };
+    }
+
+    // A busy server counts as far for a share of the users who would come to it from a far or slow one. Its own users stay.
+    private static OrderedServer[] Classify(FleetData fleet, OrderedServer[] servers, FleetUser user, string network)
+    {
+        bool isMoved = false;
+        return Array.ConvertAll(servers, server =>
+        {
+            ServerQuality quality = fleet.QualityOf(server.Node.Name);
+            ServiceClass rated = server.Relays.Count > 0 ? ServiceClass.Good : quality.ClassIn(network);
+            bool isRefused = isMoved && user.Number * LotSpread % 100 < quality.RefusedPercent;
+            isMoved |= rated != ServiceClass.Good;
+            return server with { Class = rated == ServiceClass.Good && isRefused ? ServiceClass.Far : rated };
+        });
     }
 
     /// <summary>The ways into one server, changed to what gets around an obstacle: another port, fewer connections that look like another browser's, or IPv6.</summary>

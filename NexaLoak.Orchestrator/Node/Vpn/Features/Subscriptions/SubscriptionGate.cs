@@ -22,7 +22,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// </summary>
 internal sealed partial class SubscriptionGate(
     VpnSite site, IServiceHost host, ISubscriptions subscriptions, INetworks networks, FleetState state, FloodGuard floods,
-    TimeProvider time, ILogger<SubscriptionGate> logger, DataPlaneLocator? dataPlane = null)
+    TunnelNetworks tunnels, TimeProvider time, ILogger<SubscriptionGate> logger, DataPlaneLocator? dataPlane = null)
     : Controller(time, logger)
 {
     private const int LongestHead = 8 << 10;
@@ -179,10 +179,14 @@ internal sealed partial class SubscriptionGate(
         try
         {
             IPAddress? source = line.IsFromSite && IPAddress.TryParse(request.ForwardedFor, out IPAddress? told) ? told : line.Source?.Address;
-            (string network, string country) = source is null || IsOwn(source) ? ("", "") : networks.Find(source);
+            FleetUser? user = users.Find(query.Token, now);
+            (string network, string country) =
+                source is not null && !IsOwn(source) ? networks.Find(source)
+                : source is not null && user is not null ? await tunnels.FindAsync(user.Number, cancellationToken)
+                : ("", "");
             bool mayNeedIpv6 = source is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } || IsOwn(source);
             query = query with { Network = network, Country = country, MayNeedIpv6 = mayNeedIpv6 };
-            PanelUrls? panel = PanelUrls.For(query.Token, users.Find(query.Token, now), state.View.Fleet);
+            PanelUrls? panel = PanelUrls.For(query.Token, user, state.View.Fleet);
             query = query with { Form = panel?.FormAt(request.Directory, query.Form) ?? query.Form };
             return await subscriptions.FindAsync(query, cancellationToken);
         }

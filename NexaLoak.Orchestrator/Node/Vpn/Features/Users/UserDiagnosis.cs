@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Subscriptions.Quality;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users;
@@ -60,6 +61,7 @@ internal static class UserDiagnosis
             : isOutdated
                 ? Message.Of("user_app_outdated", $"The VPN config is newer than the app's copy. Update the subscription in the app.")
             : null,
+            .. SlowServerFindings.ForUser(Disclosure.ToSubscription(fleet, account?.Number ?? 0)),
         ];
         return causes.OfType<Message>();
     }
