@@ -23,6 +23,7 @@ internal static class PhoneFigures
         ["cpu"] = CostTrials.ServerCpuAsync,
         ["page"] = (table, _) => SpeedTrials.PageAsync(table),
         ["transfer"] = (table, _) => SpeedTrials.TransferAsync(table),
+        ["order"] = (table, fleet) => OrderTrials.SlowServerAsync(fleet, table.Runs),
         ["blocks"] = (table, _) => StabilityTrials.BlocksAsync(table),
         ["detour"] = (table, _) => DetourTrials.RunAsync(table),
         ["freeze"] = FreezeTrials.RunAsync,

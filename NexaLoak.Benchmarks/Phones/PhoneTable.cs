@@ -13,6 +13,8 @@ internal sealed class PhoneTable(PhoneOptions[][] runs)
     // A core probes all members at its start.
     private static readonly TimeSpan FirstProbes = TimeSpan.FromSeconds(2);
 
+    public int Runs => runs.Length;
+
     public static void PrintHeader()
     {
         PrintLine(["measurement", "loss", .. Apps.Select(app => app.Name)]);

@@ -36,8 +36,9 @@ internal sealed class Line(NetworkNamespace router, NetworkNamespace phone, Subn
 
     private void Forward()
     {
-        var up = new PacketQueue(quality, quality.UpMbits, new Random(2 * quality.Seed));
-        var down = new PacketQueue(quality, quality.DownMbits, new Random((2 * quality.Seed) + 1));
+        LineQuality[] routes = quality.Detour is var (_, detour) ? [quality, detour] : [quality];
+        PacketQueue[] up = [.. routes.Select(route => new PacketQueue(route, route.UpMbits, new Random(2 * quality.Seed)))];
+        PacketQueue[] down = [.. routes.Select(route => new PacketQueue(route, route.DownMbits, new Random((2 * quality.Seed) + 1)))];
         for (var clock = Stopwatch.StartNew(); !_isClosed; )
         {
             double now = clock.Elapsed.TotalMilliseconds;
@@ -45,25 +46,33 @@ internal sealed class Line(NetworkNamespace router, NetworkNamespace phone, Subn
             Move(_routerEnd, down, _phoneEnd, now);
 
             // A busy line wakes once a millisecond, not once a packet.
-            int pause = (int)Math.Clamp(Math.Min(up.NextDue, down.NextDue) - now, 1, MaxPauseMs);
+            int pause = (int)Math.Clamp(up.Concat(down).Min(queue => queue.NextDue) - now, 1, MaxPauseMs);
             TunDevice.WaitForAny(pause > 1 ? [_phoneEnd, _routerEnd] : [], pause);
         }
     }
 
-    private void Move(TunDevice from, PacketQueue queue, TunDevice to, double now)
+    private void Move(TunDevice from, PacketQueue[] queues, TunDevice to, double now)
     {
         while (from.Read() is { } packet)
         {
             Interlocked.Add(ref _bytes, packet.Length);
             if (Firewall.Passes(packet, isOutgoing: from == _phoneEnd))
             {
-                queue.Add(packet, now);
+                queues[TakesDetour(packet, isOutgoing: from == _phoneEnd) ? 1 : 0].Add(packet, now);
             }
         }
 
-        while (queue.Take(now) is { } packet)
+        foreach (PacketQueue queue in queues)
         {
-            to.Write(packet);
+            while (queue.Take(now) is { } packet)
+            {
+                to.Write(packet);
+            }
         }
     }
+
+    private bool TakesDetour(byte[] packet, bool isOutgoing) =>
+        quality.Detour is var (server, _)
+        && packet[0] >> 4 == 4
+        && packet.AsSpan(isOutgoing ? 16 : 12, 4).SequenceEqual(server.GetAddressBytes());
 }

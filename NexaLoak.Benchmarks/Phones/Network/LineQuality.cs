@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace NexaLoak.Benchmarks.Phones.Network;
 
 /// <summary>The properties of a line. By default, those of a mobile network far from the servers.</summary>
@@ -14,4 +16,7 @@ internal sealed record LineQuality
     public double DownMbits { get; init; } = 20;
 
     public double UpMbits { get; init; } = 5;
+
+    /// <summary>The IPv4 address of a server whose packets take a line of their own, and that line.</summary>
+    public (IPAddress Server, LineQuality Quality)? Detour { get; init; }
 }
