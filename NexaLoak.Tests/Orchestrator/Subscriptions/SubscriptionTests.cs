@@ -48,7 +48,8 @@ internal sealed class SubscriptionTests : VpnNodeTests
         Assert.That(await keptAlive.GetStringAsync("/about"), Is.EqualTo("the website at /about"));
 
         using var withGzip = new HttpRequestMessage(HttpMethod.Get, $"{path}/clash") { Headers = { { "Accept-Encoding", "gzip" } } };
-        using HttpResponseMessage packed = await keptAlive.SendAsync(withGzip);
+        using HttpClient app = Client(Timeout.InfiniteTimeSpan);
+        using HttpResponseMessage packed = await app.SendAsync(withGzip);
         using var unpacked = new StreamReader(new GZipStream(await packed.Content.ReadAsStreamAsync(), CompressionMode.Decompress));
         Assert.That(await unpacked.ReadToEndAsync(), Does.Contain("proxy-groups"));
         Assert.That((packed.Content.Headers.ContentEncoding.Single(), packed.Headers.ConnectionClose), Is.EqualTo(("gzip", true)));
