@@ -6,6 +6,7 @@ using Grpc.Core;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Remote;
 using Raft.Transport.Grpc.Security;
 using Command = System.CommandLine.Command;
 
@@ -57,7 +58,7 @@ internal static class AdmitCommand
         string folder = AuthorityOption.Read(arguments);
         IAsyncEnumerable<IPEndPoint> voters = arguments.GetValue(Ask) is { } place
             ? new[] { IPEndPoint.Parse(place) }.ToAsyncEnumerable()
-            : VoterSearch.FindAsync(folder, cancellationToken);
+            : VoterSearch.FindAsync(folder, MainNameOf(folder), cancellationToken);
         string trouble = "", refusal = "";
         await foreach (IPEndPoint voter in voters)
         {
@@ -180,6 +181,10 @@ internal static class AdmitCommand
             }
         }
     }
+
+    // The directory's configurations keep the fleet's first zone.
+    private static string? MainNameOf(string folder) =>
+        FleetProfile.ListNames().Select(FleetProfile.Load).FirstOrDefault(profile => profile?.FleetDirectory == folder)?.CurrentDomain;
 
     private static string Fingerprint(ServerEntry server) => server.Key.IsEmpty ? "unknown" : Convert.ToHexStringLower(SHA256.HashData(server.Key.Span))[..16];
 

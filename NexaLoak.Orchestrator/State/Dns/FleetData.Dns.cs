@@ -44,6 +44,12 @@ internal sealed partial record FleetData
         };
     }
 
+    /// <summary>All names that this node knows the fleet to serve, the main one first. An exit node knows only some.</summary>
+    public string[] KnownNames => [.. Names.Served.Concat(Vpn.Names.Except(Names.Retired)).Prepend(MainName("")).Except([""])];
+
+    /// <summary>Whether the fleet has retired its last name in a zone, which may then belong to a stranger.</summary>
+    public bool HasLeftZone(string zone) => KnownNames is [_, ..] names && !names.Any(name => DomainName.IsWithin(name, zone));
+
     /// <summary>The names under which every server serves users, the main one first.</summary>
     public string[] NamesInUse(string configured) =>
         [.. (Vpn.Names.Count > 0 ? Vpn.Names.Except(Names.Retired) : CommonNames).Prepend(MainName(configured)).Distinct()];

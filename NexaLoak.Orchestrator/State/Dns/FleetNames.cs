@@ -58,7 +58,7 @@ internal sealed record FleetNames
     /// <summary>What a snapshot holds of it; <c>null</c> before the first name.</summary>
     public NamesRecord? ToRecord()
     {
-        if (Served.IsEmpty && Retiring.IsEmpty && Configured.IsEmpty && Found.IsEmpty && Notes.IsEmpty)
+        if (Primary.Length == 0 && Served.IsEmpty && Retiring.IsEmpty && Configured.IsEmpty && Found.IsEmpty && Notes.IsEmpty)
         {
             return null;
         }

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -32,6 +34,9 @@ internal static class Extract
             Reports = FleetData.Empty.Reports.AddRange(fleet.Reports.Where(report => report.Key.Observer == name)),
             Published = FleetData.Empty.Published.AddRange(fleet.Published.Where(published => published.Key == self.Address)),
             AgreedKinds = fleet.AgreedKinds,
+
+            // Its zone has the record of the voters.
+            Names = FleetVersion.IsActive(fleet, 7) ? FleetNames.None with { Primary = fleet.Names.Primary } : FleetNames.None,
             Services = FleetData.Empty.Services
                 .AddRange(fleet.Services.Where(service => service.Key == name))
                 .AddRange(watched.Where(node => fleet.Services.GetValueOrDefault(node.Name) is { Answers: true })

@@ -57,9 +57,10 @@ internal sealed class GrowingFleet : IAsyncDisposable
     /// <summary>Starts the founder, and waits until it takes others in.</summary>
     /// <param name="runsXray">Whether the nodes run Xray. Otherwise a listener answers on each VPN port.</param>
     /// <param name="checkTarget">What their end-to-end checks request; <c>null</c> for no checks.</param>
-    public static async Task<GrowingFleet> StartAsync(bool runsXray = false, string? checkTarget = null)
+    /// <param name="cloud">The DNS provider, which the fleet disposes; <c>null</c> for one with a single zone.</param>
+    public static async Task<GrowingFleet> StartAsync(bool runsXray = false, string? checkTarget = null, CloudflareEmulator? cloud = null)
     {
-        var fleet = new GrowingFleet(await Alone.StartCloudAsync()) { RunsXray = runsXray };
+        var fleet = new GrowingFleet(cloud ?? await Alone.StartCloudAsync()) { RunsXray = runsXray };
         fleet._files.Edit(root =>
         {
             root["voting"] = new JsonObject { ["provenAfterMs"] = 0, ["replaceAfterMs"] = 5_000 };

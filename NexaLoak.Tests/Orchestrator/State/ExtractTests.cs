@@ -60,7 +60,7 @@ public sealed class ExtractTests
         Operations = FleetData.Empty.Operations,
         Incidents = FleetData.Empty.Incidents,
         Domain = FleetData.Empty.Domain,
-        Names = FleetData.Empty.Names,
+        Names = FleetData.Empty.Names with { Primary = fleet.Names.Primary },
         Secrets = FleetData.Empty.Secrets,
         Access = FleetAccess.None,
         Alerts = FleetAlerts.None,

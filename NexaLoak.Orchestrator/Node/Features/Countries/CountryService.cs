@@ -62,11 +62,15 @@ internal sealed class CountryService(FleetRequests requests, FleetUpdates update
     // The fleet's token may reach no other zone.
     private string ParseName(string text) =>
         DomainName.TryParse(text, out string name)
-        && requests.Fleet.CommonNames.Append(self.Zone).Any(parent => DomainName.IsWithin(name, parent))
+        && Parents.Any(parent => DomainName.IsWithin(name, parent))
             ? name
             : throw OperatorException.Invalid(
-                $"{FleetRules.ToText(text)} is not a valid name in the zone {self.Zone}, or below one of the fleet's names."
+                $"{FleetRules.ToText(text)} is not a valid name "
+                    + $"{(requests.Fleet.HasLeftZone(self.Zone) ? "" : $"in the zone {self.Zone}, or ")}below one of the fleet's names."
             );
+
+    private IEnumerable<string> Parents =>
+        requests.Fleet.HasLeftZone(self.Zone) ? requests.Fleet.CommonNames : requests.Fleet.CommonNames.Append(self.Zone);
 
     private CountryResponse Get(string country) =>
         CountryMapping.ToResponse(requests.Fleet, country, time.GetUtcNow().ToUnixTimeMilliseconds());

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Orchestrator.Features.Dns;
 
@@ -50,10 +51,26 @@ internal static class DashboardOperations
 
         await context.Get<FleetRequests>().WaitForAgreementAsync(Command.KindOneofCase.SetDashboard, context.Cancellation);
         FleetNames names = context.Fleet.Names;
-        string name = request.Name ?? names.Admin.NullIfEmpty() ?? RandomName(names, context.Get<NodeDescription>().Zone);
+        string name = request.Name ?? names.Admin.NullIfEmpty() ?? RandomName(names, await ZoneAsync(context));
         AdminNameResponse admin = await context.Get<AdminNameService>().SetAsync(name, context);
         await SetAsync(request.AllowScripts ? DashboardMode.WithScripts : DashboardMode.On, context);
         return new DashboardResponse(UrlOf(context), request.AllowScripts, admin.Warnings);
+    }
+
+    private static async Task<string> ZoneAsync(RequestContext context)
+    {
+        NodeDescription self = context.Get<NodeDescription>();
+        string name = context.Fleet.MainName(self.Domain);
+        try
+        {
+            return DomainName.IsWithin(name, self.Zone)
+                ? self.Zone
+                : (await context.Get<IDnsZones>().ReadZoneAsync(name, context.Cancellation)).Name;
+        }
+        catch (DnsException error)
+        {
+            throw OperatorException.Unavailable(error.Message, error);
+        }
     }
 
     // Exit nodes hold a certificate for the names directly below a served one.

@@ -38,7 +38,6 @@ internal sealed class ControlChannelModule : IFeatureModule
             .AddSingleton(
                 new ExitSite(configuration.Self.Name, configuration.Tls.Authority, configuration.Tls.Key, configuration.RevocationFile)
             )
-            .AddSingleton(new MeetingPlace(configuration.Tls.Authority, configuration.Dns.Zone, configuration.Dns.Resolver))
             .AddSingleton<IVoterClocks, VoterClocks>()
             .AddSingleton<IPackageSource, PackageFetcher>();
 
@@ -76,6 +75,8 @@ internal sealed class ControlChannelModule : IFeatureModule
                     BootstrapsExitsWithoutQuorum = configuration.BootstrapsExitsWithoutQuorum,
                 }
             )
+            .AddSingleton(all => MeetAt(() => all.GetRequiredService<FleetState>().View.Fleet.KnownNames, configuration))
+            .AddSingleton<MeetingZones>()
             .AddSingleton<IVoterObservers, VoterObservers>()
             .AddSingleton(all => new CommonConfiguration(configuration.Shared, all.GetRequiredService<IRaft>()))
             .AddSingleton(all => CallsTo(() => OtherVoters(all.GetRequiredService<FleetState>(), configuration), configuration));
@@ -88,12 +89,17 @@ internal sealed class ControlChannelModule : IFeatureModule
         services
             .AddSingleton(all => new VoterList(configuration.DataDirectory, configured, all.GetRequiredService<AuxiliaryFiles>()))
             .AddSingleton(all => new SavedUsers(configuration.RuntimeDirectory, all.GetRequiredService<AuxiliaryFiles>()))
+            .AddSingleton(all => ActivatorUtilities.CreateInstance<SavedNames>(all, configuration.DataDirectory))
+            .AddSingleton(all => MeetAt(() => all.GetRequiredService<SavedNames>().Current, configuration))
             .AddSessions(configuration.Self.Id.Value)
             .AddSingleton(all => CallsTo(() => all.GetRequiredService<VoterList>().Current.Select(voter => voter.Place), configuration))
             .AddSingleton<VoterConnections>()
             .AddSingleton<IVoterQuotas, RemoteQuotas>()
             .AddSingleton<IVoterSubscriptions, RemoteSubscriptions>();
     }
+
+    private static MeetingPlace MeetAt(Func<IReadOnlyList<string>> names, NodeConfiguration configuration) =>
+        new(configuration.Tls.Authority, configuration.Dns.Zone, configuration.Dns.Resolver, names);
 
     private static VoterCalls CallsTo(Func<IEnumerable<IPEndPoint>> voters, NodeConfiguration configuration) =>
         new(configuration.Tls.Authority, configuration.Tls.Key, configuration.RevocationFile, voters);

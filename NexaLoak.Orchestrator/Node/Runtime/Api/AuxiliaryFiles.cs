@@ -6,7 +6,7 @@ namespace NexaLoak.Orchestrator.Api;
 internal sealed partial class AuxiliaryFiles(ILogger<AuxiliaryFiles> logger)
 {
     // Never a key, a certificate or a revocation list: starting without one would change whom the node trusts, or who it is.
-    private static readonly string[] Names = ["traffic", "users", "voters.json"];
+    private static readonly string[] Names = ["names", "traffic", "users", "voters.json"];
 
     private ImmutableList<string> _setAside = [];
 

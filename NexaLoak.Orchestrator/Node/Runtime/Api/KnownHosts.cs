@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Api;
@@ -20,18 +21,19 @@ internal static class KnownHosts
     public static TBuilder RequireKnownHost<TBuilder>(this TBuilder routes)
         where TBuilder : IEndpointConventionBuilder
         => routes.AddEndpointFilter<TBuilder>((context, next) => IsKnown(
-                context.HttpContext.Request.Host.Host, context.HttpContext.RequestServices.GetRequiredService<NodeDescription>())
+                context.HttpContext.Request.Host.Host, context.HttpContext.RequestServices.GetRequiredService<NodeDescription>(),
+                context.HttpContext.RequestServices.GetRequiredService<FleetState>().View.Fleet)
             ? next(context)
             : ValueTask.FromResult<object?>(Results.Text(Refusal, statusCode: StatusCodes.Status421MisdirectedRequest)));
 
     /// <summary>Whether a host that a request names can be meant for this node.</summary>
-    public static bool IsKnown(string host, NodeDescription node)
+    public static bool IsKnown(string host, NodeDescription node, FleetData fleet)
     {
         string name = host.TrimEnd('.').Trim('[', ']').ToLowerInvariant();
         return IPAddress.TryParse(name, out _)
             || !name.Contains('.', StringComparison.Ordinal)
             || name.Equals(node.ApiName, StringComparison.OrdinalIgnoreCase)
-            || DomainName.IsWithin(name, node.Zone)
+            || (DomainName.IsWithin(name, node.Zone) && !fleet.HasLeftZone(node.Zone))
             || _privateNames.Any(zone => DomainName.IsWithin(name, zone));
     }
 }

@@ -15,6 +15,7 @@ internal static class VoterSearch
     /// </summary>
     public static async IAsyncEnumerable<IPEndPoint> FindAsync(
         string directory,
+        string? mainName,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -37,7 +38,8 @@ internal static class VoterSearch
             yield break;
         }
 
-        var place = new MeetingPlace(Path.Combine(directory, "ca.crt"), Text(section, "zone").Trim(), EndPoint(section, "resolver"));
+        string[] names = mainName is null ? [] : [mainName];
+        var place = new MeetingPlace(Path.Combine(directory, "ca.crt"), Text(section, "zone").Trim(), EndPoint(section, "resolver"), () => names);
         IReadOnlyList<KnownVoter> published = await place.FindAsync(cancellationToken);
         foreach (IPEndPoint voter in published.Select(voter => voter.Place).Except(configured))
         {

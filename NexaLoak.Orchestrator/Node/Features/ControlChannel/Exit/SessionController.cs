@@ -14,7 +14,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 /// is to vote, and when it does not belong to the fleet any more.
 /// </summary>
 internal sealed partial class SessionController(
-    ExitSite site, RemoteCluster cluster, VoterList voters, Standing standing, RecentLog log,
+    ExitSite site, RemoteCluster cluster, VoterList voters, SavedNames names, Standing standing, RecentLog log,
     MeetingPlace meeting, IHostApplicationLifetime lifetime, TimeProvider time, ILogger<SessionController> logger)
     : Controller(time, logger)
 {
@@ -84,6 +84,7 @@ internal sealed partial class SessionController(
         }
 
         voters.Save();
+        names.Save();
     }
 
     /// <inheritdoc/>

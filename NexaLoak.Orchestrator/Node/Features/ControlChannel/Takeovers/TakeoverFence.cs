@@ -138,7 +138,10 @@ internal sealed partial class TakeoverFence(
     {
         try
         {
-            Consider(await record.Value.ReadAsync(self.Zone, CancellationToken.None));
+            foreach (string zone in await record.Value.ListZonesAsync(CancellationToken.None))
+            {
+                Consider(await record.Value.ReadAsync(zone, CancellationToken.None));
+            }
 
             return time.GetTimestamp();
         }

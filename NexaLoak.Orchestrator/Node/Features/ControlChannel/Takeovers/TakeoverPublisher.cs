@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Providers.Dns;
@@ -13,7 +12,6 @@ internal sealed class TakeoverPublisher(
     TakeoverRecord record,
     TakeoverFence fence,
     IDnsZones zones,
-    NodeDescription node,
     TimeProvider time,
     ILogger<TakeoverPublisher> logger
 ) : LeaderController(raft, time, logger)
@@ -47,10 +45,14 @@ internal sealed class TakeoverPublisher(
 
         try
         {
-            await PublishAsync(node.Zone, claim, lost);
+            string[] own = await record.ListZonesAsync(lost);
+            foreach (string zone in own)
+            {
+                await PublishAsync(zone, claim, lost);
+            }
 
             // A rival reads the zone of its own config file, which may have been edited when this node's was not.
-            foreach (string domain in RivalDomains().Where(domain => !DomainName.IsWithin(domain, node.Zone)))
+            foreach (string domain in RivalDomains().Where(domain => !own.Any(zone => DomainName.IsWithin(domain, zone))))
             {
                 await PublishAsync((await zones.ReadZoneAsync(domain, lost)).Name, claim, lost);
             }
@@ -64,7 +66,12 @@ internal sealed class TakeoverPublisher(
     }
 
     private string[] RivalDomains() =>
-        [.. fence.Rivals.Select(rival => state.View.Fleet.Names.Configured.GetValueOrDefault(rival.Name)).OfType<string>().Distinct()];
+        [
+            .. fence
+                .Rivals.Select(rival => state.View.Fleet.Names.Configured.GetValueOrDefault(rival.Name))
+                .OfType<string>()
+                .Except(state.View.Fleet.Names.Retired),
+        ];
 
     private async Task PublishAsync(string zone, TakeoverClaim claim, CancellationToken lost)
     {

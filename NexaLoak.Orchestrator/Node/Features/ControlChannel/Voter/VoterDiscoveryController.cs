@@ -11,6 +11,7 @@ internal sealed partial class VoterDiscoveryController(
     IRaft raft,
     FleetState state,
     MeetingPlace place,
+    MeetingZones zones,
     ITextRecords records,
     TimeProvider time,
     ILogger<VoterDiscoveryController> logger
@@ -20,6 +21,7 @@ internal sealed partial class VoterDiscoveryController(
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
 
     private string[] _published = [];
+    private string[] _publishedIn = [];
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval);
@@ -41,16 +43,18 @@ internal sealed partial class VoterDiscoveryController(
                     )
                     .Order(StringComparer.Ordinal),
             ];
-        if (texts.SequenceEqual(_published))
-        {
-            Health.Report(null);
-            return;
-        }
-
         try
         {
-            await records.SetAsync(place.Name, "voters", texts, lost).ConfigureAwait(false);
+            string[] wanted = texts.Length + _published.Length == 0 ? [] : await zones.ListAsync(lost).ConfigureAwait(false);
+            _publishedIn = texts.SequenceEqual(_published) ? [.. _publishedIn.Intersect(wanted)] : [];
             _published = texts;
+            foreach (string zone in wanted.Except(_publishedIn).ToArray())
+            {
+                await records.SetAsync(place.NameIn(zone), "voters", texts, lost).ConfigureAwait(false);
+                _publishedIn = [.. _publishedIn, zone];
+            }
+
+            Health.Report(null);
         }
         catch (DnsException failure)
         {

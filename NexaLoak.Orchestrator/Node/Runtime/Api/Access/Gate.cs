@@ -35,7 +35,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
             return AdmitAsync(context, new Principal(AuthorOf(context.Request), ScopeWords.All), next);
         }
 
-        if (!KnownHosts.IsKnown(context.Request.Host.Host, node))
+        if (!KnownHosts.IsKnown(context.Request.Host.Host, node, state.View.Fleet))
         {
             return RefuseAsync(context, ApiError.UnknownHost, KnownHosts.Refusal);
         }
