@@ -101,13 +101,14 @@ internal sealed record DomainCheck(string Domain, Zone Zone, IReadOnlyList<DnsRe
             return;
         }
 
+        const string DeleteRecords = "export and then delete the name's records at Cloudflare, which cuts off whoever uses them.";
         string found = $"{Domain} is in use: its {foreign.Type} record points to {foreign.Content}";
         throw new OperatorException(
             OwnerOf(foreign) is { } other
                 ? $"{found}, and belongs to the fleet {other}. To extend that fleet, name its directory with --out, "
-                    + "or add --recovery-file. If its servers are lost, rebuild it with --restore BACKUP. "
-                    + "Otherwise choose another --domain, or delete the name's records at Cloudflare."
-                : $"{found}. Choose another --domain, or delete the name's records at Cloudflare."
+                    + "or add --recovery-file. If its servers are lost, rebuild it with --restore. If only its keys are lost, name one of "
+                    + $"its servers to see how to keep its users. Otherwise choose another --domain, or {DeleteRecords}"
+                : $"{found}. Choose another --domain, or {DeleteRecords}"
         );
     }
 

@@ -1,11 +1,22 @@
 using System.Net;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Configuration;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
 /// <summary>Decides from the servers' state which one founds the fleet, which ones join, and by which names. A pure function.</summary>
 internal static class ServerPlanner
 {
+    // The steps are a list, which the error prints one on a line.
+    private const string WithoutRecoveryFile =
+        "If both are lost, these steps keep all users and their links:"
+        + "\n  - here, create a key: nexaloak backup key backup.key"
+        + "\n  - on a voter, set the public key that it prints: nexaloak backup schedule --public-key PUBLIC_KEY"
+        + "\n  - there, save a backup, and copy it to this machine: nexaloak backup save fleet.backup"
+        + "\n  - here, check that it has your users: nexaloak backup inspect fleet.backup --key backup.key"
+        + $"\n  - only then, archive and empty each voter: {PackageLayout.ResetCommand}"
+        + "\n  - here, restore it on the same or other servers: nexaloak up SERVER... --restore fleet.backup --recovery-file backup.key";
+
     /// <summary>One entry for each server, in the same order.</summary>
     /// <exception cref="OperatorException">A server can't be used.</exception>
     public static IReadOnlyList<PlannedServer> Plan(IReadOnlyList<ServerFacts> servers, KnownFleet fleet)
@@ -74,10 +85,10 @@ internal static class ServerPlanner
             var node when node.Cluster != fleet.Identity?.Cluster =>
                 $"{server.Host} is already the node {node.Name} of the fleet {node.Cluster} for {node.Domain}, whose CA is not in "
                     + $"{fleet.Directory}. To extend that fleet, name its directory with --out, or add --recovery-file. "
-                    + $"To discard the node and its backups, run '{ServerRequirements.Reset}' there.",
+                    + WithoutRecoveryFile,
             var node when fleet.Status is { Picture.Fresh: true, Servers: not null } status && !Lists(status, node) =>
                 $"{server.Host} was removed from the fleet, and still has the files of {node.Name}. "
-                    + $"Leave it out, or run '{ServerRequirements.Reset}' there to let it join again.",
+                    + $"Leave it out, or run '{PackageLayout.ResetCommand}' there to let it join again. {PackageLayout.ResetNote}",
             _ => null,
         };
 
@@ -114,7 +125,7 @@ internal static class ServerPlanner
             throw new OperatorException(
                 $"The fleet {fleet.Identity.Cluster} exists, but none of its voters answers. "
                     + "Name a running voter too, by its current address. "
-                    + $"If all are lost, keep {fleet.Directory}, and rebuild the fleet with --restore BACKUP. "
+                    + $"If all are lost, keep {fleet.Directory}, and rebuild the fleet from its newest backup with --restore. "
                     + "To start a fleet without its users instead, name a new directory with --out."
             );
         }

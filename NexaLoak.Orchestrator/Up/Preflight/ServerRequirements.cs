@@ -8,11 +8,6 @@ namespace NexaLoak.Orchestrator.Up.Preflight;
 /// <summary>What a server must have, and must not have, to become a node. Pure functions that return a problem with its remedy.</summary>
 internal static class ServerRequirements
 {
-    /// <summary>The commands that delete a node's files.</summary>
-    public const string Reset =
-        "systemctl stop nexaloak nexaloak-data-plane && rm -rf "
-        + $"{PackageLayout.ConfigurationDirectory} {PackageLayout.DataDirectory} {PackageLayout.RuntimeDirectory}";
-
     private const int MinFreeMiB = 500;
 
     // The fleet alerts at this difference between its servers.
@@ -114,7 +109,8 @@ internal static class ServerRequirements
     private static string? OldData(ServerFacts server) =>
         server.Has("old-data")
             ? $"{server.Host} has the data of an earlier node in {server.One("old-data")}. "
-                + $"Copy any backups from {PackageLayout.DataDirectory}/backups, and then run '{Reset}' there."
+                + $"To rebuild its fleet, copy {PackageLayout.DataDirectory}/backups to this machine, and name the copy with --restore. "
+                + $"To empty the server, run '{PackageLayout.ResetCommand}' there. {PackageLayout.ResetNote}"
             : null;
 
     private static string? Disk(ServerFacts server) =>

@@ -116,6 +116,16 @@ public sealed class ServerPlannerTests
         Assert.That(Refusal(NoFleet, Empty(1), Empty(2, facts)), Does.Contain(cause).And.Contain("h2"));
 
     [Test]
+    public void Every_advice_to_empty_a_server_archives_it_first_and_a_live_fleet_is_saved_before_that()
+    {
+        string foreign = Refusal(NoFleet, Member(1));
+        string[] all = [foreign, Refusal(Fleet(1), Member(1), Member(2)), Refusal(NoFleet, Empty(1, "old-data /var/lib/nexaloak/raft"))];
+
+        Assert.That(all, Has.All.Match("&& tar .* /etc/nexaloak /var/lib/nexaloak && rm -rf"));
+        Assert.That(foreign, Does.Match("(?s)backup key.*backup schedule.*backup save.*backup inspect.*rm -rf.*--restore"));
+    }
+
+    [Test]
     public void The_port_of_the_reserves_must_be_free_only_if_the_fleet_gets_them([Values("listener", "udp-listener")] string kind)
     {
         ServerFacts server = Empty(1, $"{kind} 2087 cpsrvd");

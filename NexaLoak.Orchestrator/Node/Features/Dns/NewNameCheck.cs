@@ -23,7 +23,7 @@ internal sealed class NewNameCheck(IServiceDomains domains)
             return records.FirstOrDefault(record => record.Owner is null && fleet.NodeByRecord(record.Address) is null) is { } foreign
                 ? throw OperatorException.Invalid(
                     $"{name} already points to {foreign.Address}, and its visitors would also be sent to the VPN servers. "
-                        + "Choose a name that is not in use, or delete that record."
+                        + "Choose a name that is not in use, or delete that record if nothing uses it."
                 )
                 : null;
         }

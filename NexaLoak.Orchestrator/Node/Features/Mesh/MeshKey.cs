@@ -27,7 +27,7 @@ internal sealed class MeshKey(string file)
         });
         ByteString key = WireGuardKey.Parse(text)
             ?? throw new OperatorException(
-                $"{file} does not contain a WireGuard key. Delete the file, and this server generates a new key.");
+                $"{file} does not contain a WireGuard key. Restore it, or rename it to get a new key.");
         return (key.ToBase64(), WireGuardKey.PublicOf(key).ToBase64());
     }
 

@@ -15,6 +15,15 @@ internal static class PackageLayout
     /// <summary>The configuration with which the unit starts the node.</summary>
     public const string ConfigurationFile = $"{ConfigurationDirectory}/{FleetFolder.ConfigurationFile}";
 
+    /// <summary>The commands that empty a server. They first archive the node's keys, data and backups in root's home directory.</summary>
+    public const string ResetCommand =
+        "systemctl stop nexaloak nexaloak-data-plane && "
+        + $"tar --ignore-failed-read -czf /root/nexaloak-$(date +%s).tar.gz {ConfigurationDirectory} {DataDirectory} && "
+        + $"rm -rf {ConfigurationDirectory} {DataDirectory} {RuntimeDirectory}";
+
+    /// <summary>What follows <see cref="ResetCommand"/> in a message.</summary>
+    public const string ResetNote = "The archive has the old keys and backups: delete it once you no longer need them.";
+
     /// <summary>The shell command that gives a node's files to the unit's user.</summary>
     public static string ChownCommand(string user = "nexaloak") => $"chown -R {user}: {ConfigurationDirectory} {DataDirectory}";
 

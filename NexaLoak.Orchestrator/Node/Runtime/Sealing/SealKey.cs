@@ -38,9 +38,11 @@ internal sealed class SealKey : IDisposable
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException or CryptographicException)
         {
             key.Dispose();
-            throw new OperatorException(
-                $"{file} can't be used: {error.Message} Restore the file. If you have no copy, delete it: "
-                    + $"the other voters then encrypt the fleet's secrets for a new key.", error);
+            string remedy = error is IOException or UnauthorizedAccessException
+                ? "Check the disk, and that the node's user owns the file and its directory. Keep the file: it opens the fleet's secrets."
+                : "Restore the file. If you have no copy, rename it: another voter then encrypts the fleet's secrets for a new key. "
+                    + "An only voter loses them that way, so rebuild its fleet from a backup with 'nexaloak up --restore' instead.";
+            throw new OperatorException($"{file} can't be used: {error.Message} {remedy}", error);
         }
     }
 

@@ -23,13 +23,12 @@ internal sealed class ServerFiles(string folder, ChildLauncher launcher, NodeUni
         string[] traces = [Path.Combine(folder, FleetFolder.ConfigurationFile), .. MembershipData.Select(name => Path.Combine(data, name))];
         if (Array.Find(traces, Path.Exists) is { } trace)
         {
-            string reset = unit is not null && data == PackageLayout.DataDirectory
-                ? $"run 'systemctl stop nexaloak nexaloak-data-plane && rm -rf {folder} {data} {PackageLayout.RuntimeDirectory}' here"
-                : $"stop the node here and delete its files in {folder} and {data}";
+            string reset = unit is not null && folder == PackageLayout.ConfigurationDirectory && data == PackageLayout.DataDirectory
+                ? $"run '{PackageLayout.ResetCommand}' here. {PackageLayout.ResetNote}"
+                : $"stop the node here and move its files out of {folder} and {data}. Keep them: they include its keys and backups.";
             throw new OperatorException(
                 $"{trace} already exists: this server is or was a member of a fleet. "
-                    + $"Copy any backups in {Path.Combine(data, "backups")} first. "
-                    + $"To start over, run 'nexaloak servers remove NAME --delay 0' on a voter if the fleet still lists it, then {reset}.");
+                    + $"To start over, run 'nexaloak servers remove NAME --delay 0' on a voter if the fleet still lists it, then {reset}");
         }
 
         if (unit is not null)

@@ -160,7 +160,7 @@ internal sealed class CloudflareServiceDomain : IServiceDomain
         return new DnsException(
             DnsFailure.Invalid,
             $"Cloudflare did not {task}: the {type} record of {_domain}{target} conflicts with it. "
-                + $"Delete that record in the zone {_zone.Name}: a name cannot have both it and address records.");
+                + $"Delete that record in the zone {_zone.Name}, or use another name: a name cannot have both it and address records.");
     }
 
     private bool IsOfDomain(DnsRecord record)
