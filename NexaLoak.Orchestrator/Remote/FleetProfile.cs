@@ -24,6 +24,12 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
     /// <summary>Where this profile is saved.</summary>
     public string FilePath => PathOf(Domain);
 
+    /// <summary>Where this machine keeps backups of the fleet: with its CA, if that directory is available.</summary>
+    public string BackupDirectory => Directory.Exists(FleetDirectory) ? FleetDirectory : SeparateBackupDirectory;
+
+    /// <summary>Where it keeps them otherwise.</summary>
+    public string SeparateBackupDirectory => Path.Combine(ConfigDirectory, "backups", Domain);
+
     /// <summary>The fleet's main name when it was last reached; <c>null</c> if the file does not track it.</summary>
     public string? CurrentDomain { get; init; }
 
@@ -93,12 +99,17 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
                         or UnauthorizedAccessException
             )
         {
-            throw new OperatorException($"Cannot read the fleet profile {file}: {error.Message} Correct the file, or delete it.", error);
+            throw new OperatorException(
+                $"Cannot read the fleet profile {file}: {error.Message} Correct the file or its permissions. It names your servers and "
+                    + "the directory of your keys, so keep it as a .old file if you let 'nexaloak up' write a new one.",
+                error
+            );
         }
     }
 
-    /// <summary>The same profile without the server of this name.</summary>
-    public FleetProfile Without(string? name) => this with { Servers = [.. Servers.Where(server => server.Name != name)] };
+    /// <summary>The same profile without a compromised server, and without those that are in it only on that server's word.</summary>
+    public FleetProfile Without(string? name) =>
+        name is null ? this : this with { Servers = [.. Servers.Where(server => server.Name != name && server.LearnedFrom != name)] };
 
     /// <summary>Replaces the saved profile of this domain. Paths are saved as absolute paths.</summary>
     /// <exception cref="OperatorException">The file cannot be written.</exception>
@@ -145,6 +156,7 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
             )
             {
                 AddressWithoutSsh = (string?)server["addressWithoutSsh"],
+                LearnedFrom = (string?)server["learnedFrom"],
             }
             : throw new JsonException("Each server needs 'name' and 'ssh'.");
 
@@ -169,6 +181,11 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
         if (server.AddressWithoutSsh is { } address)
         {
             json["addressWithoutSsh"] = address;
+        }
+
+        if (server.LearnedFrom is { } source)
+        {
+            json["learnedFrom"] = source;
         }
 
         if (server.DataDirectory != PackageLayout.DataDirectory)

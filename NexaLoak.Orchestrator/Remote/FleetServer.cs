@@ -10,4 +10,7 @@ internal sealed record FleetServer(string Name, SshTarget Target, string DataDir
 {
     /// <summary>Its address in the fleet, if SSH does not reach it there. Commands try that again only when the target fails.</summary>
     public string? AddressWithoutSsh { get; init; }
+
+    /// <summary>The server that reported it as a voter; <c>null</c> if the operator has named it.</summary>
+    public string? LearnedFrom { get; init; }
 }

@@ -16,10 +16,17 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
     /// <summary>Whether it may look for servers at addresses that are not in the profile.</summary>
     public bool FollowsMoves { get; init; } = true;
 
+    /// <summary>Gets the login when the command has finished with it, and may hand it over to another process.</summary>
+    public Action<FleetProfile, NodeLogin>? Finished { get; init; }
+
+    /// <summary>The servers that it tries.</summary>
+    public FleetProfile Profile => profile;
+
     /// <summary>The login to the chosen server.</summary>
     public SshSession Session => Chosen.Session;
 
-    private NodeLogin Chosen => _chosen ?? throw new InvalidOperationException("No server has been chosen yet.");
+    /// <summary>The chosen server.</summary>
+    public NodeLogin Chosen => _chosen ?? throw new InvalidOperationException("No server has been chosen yet.");
 
     // A separate file, so that commands rewrite the profile only when the fleet has moved.
     private string LastServerFile => Path.ChangeExtension(profile.FilePath, "last");
@@ -38,7 +45,14 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
         return (new StatusClient(CreateHandler(), NodeLogin.StatusTimeout), NodeLogin.Api);
     }
 
-    public void Dispose() => _chosen?.Session.Dispose();
+    public void Dispose()
+    {
+        using NodeLogin? login = Interlocked.Exchange(ref _chosen, null);
+        if (login is not null)
+        {
+            Finished?.Invoke(profile, login);
+        }
+    }
 
     // Without a voter that has a leader, the best other node still answers, so that 'status' can show the outage.
     private async Task<NodeLogin> ChooseAsync(CancellationToken cancellationToken)
@@ -70,13 +84,18 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
 
         foreach ((string server, string message) in _failures)
         {
-            // The profile is not changed on a server's word, because a compromised one could then drop all the others.
+            // No named server is removed on another's word, because a compromised one could then drop all the others.
             string reason =
                 best.IsCurrent && best.Status.Nodes.All(node => node.Name != server)
                     ? $"It has left the fleet. If it was compromised, run 'nexaloak servers remove {server} --seized' here, so that no "
                         + $"command goes to it. Otherwise delete it from {profile.FilePath}."
                     : message;
             await warnings.WriteLineAsync($"nexaloak: using {best.Server.Name} instead of {server}. {reason}");
+        }
+
+        if (FollowsMoves && best.IsCurrent)
+        {
+            await LearnVotersAsync(best, cancellationToken);
         }
 
         if (best.Server.Name != (last ?? profile.Servers[0].Name))
@@ -131,6 +150,26 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
             foreach (FleetServer server in moved)
             {
                 await SshHostKeys.AddAsync(server.Target, Warn, cancellationToken);
+            }
+        }
+        catch (OperatorException error)
+        {
+            Warn(error.Message);
+        }
+    }
+
+    private async Task LearnVotersAsync(NodeLogin login, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (
+                FleetProfile.Load(profile.Domain) is { } saved
+                && saved.Servers.FirstOrDefault(server => server.Name == login.Server.Name) is { } source
+                && await LearnedVoters.UpdateAsync(saved.Servers, source, login.Status, cancellationToken) is var servers
+                && !servers.ToHashSet().SetEquals(saved.Servers)
+            )
+            {
+                (saved with { Servers = servers }).Save();
             }
         }
         catch (OperatorException error)
