@@ -34,11 +34,16 @@ internal static class BackupScheduleCommand
             + "If a test upload fails, the command asks in a terminal, and otherwise warns.",
         HelpName = "URL",
     };
+    private static readonly Option<string?> Telegram = new("--telegram")
+    {
+        Description = "The ID of a chat to which the alerts' Telegram bot sends the backups, the first one at once; none to stop.",
+        HelpName = "CHAT",
+    };
 
     public static Command Build()
     {
         const string Description = "Show or change the schedule of the voters' backups. An omitted option keeps its value.";
-        Command command = Verbs.Create("schedule", Description, PublicKey, EveryHours, Keep, Upload);
+        Command command = Verbs.Create("schedule", Description, PublicKey, EveryHours, Keep, Upload, Telegram);
         command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => RunAsync(node, arguments, cancellation)));
         return command.WithExamples("nexaloak backup schedule --every-hours 6", "nexaloak backup schedule --public-key PUBLIC_KEY");
     }
@@ -50,7 +55,8 @@ internal static class BackupScheduleCommand
             arguments.GetValue(EveryHours),
             arguments.GetValue(Keep),
             upload,
-            arguments.GetValue(PublicKey)
+            arguments.GetValue(PublicKey),
+            arguments.GetValue(Telegram) is "none" ? "" : arguments.GetValue(Telegram)
         );
 
         // The released spelling replaces the whole schedule, and scripts use that to stop uploads.
@@ -59,7 +65,7 @@ internal static class BackupScheduleCommand
             return await node.RenderAsync(BackupOperations.SetSchedule, BackupOperations.ToDocument(change), cancellationToken);
         }
 
-        BackupScheduleResponse schedule = change is (null, null, null, null)
+        BackupScheduleResponse schedule = change is (null, null, null, null, null)
             ? await node.CallAsync(BackupOperations.GetSchedule, new(), cancellationToken)
             : await node.CallAsync(BackupOperations.UpdateSchedule, change, cancellationToken);
         return node.WantsJson

@@ -28,7 +28,7 @@ internal static class CommandLine
                 await Console.Out.WriteAsync(string.Concat(candidates.Select(candidate => $"{candidate}\n")));
                 return 0;
             default:
-                return await RunAsync(root, OtherWords.Translate(args));
+                return await RunAsync(root, UpCommand.Reorder(OtherWords.Translate(args)));
         }
     }
 
@@ -124,6 +124,7 @@ internal static class CommandLine
         DataPlaneCommand.Build(),
         TestDataPlaneCommand.Build(),
         SiteCommand.Build(),
+        BackupKeepCommand.Build(),
     };
 
     // Only the items of a list get lines of their own.

@@ -64,7 +64,8 @@ internal static class DashboardCommand
             if (fleet is not null)
             {
                 return await DashboardTunnel.RunAsync(
-                    fleet, OptionsIn(arguments), arguments.InvocationConfiguration.Output, wantsJson, cancellation);
+                    fleet, OptionsIn(arguments), arguments.InvocationConfiguration.Output, wantsJson,
+                    open => BackupKeepCommand.WatchAsync(fleet.Profile, fleet.Chosen, open), cancellation);
             }
 
             NodeConfiguration node = LocalNode.Read(arguments);

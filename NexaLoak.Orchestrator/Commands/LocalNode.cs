@@ -50,7 +50,11 @@ internal static class LocalNode
     /// <summary>The fleet of the operator's profile; <c>null</c> if there is none, or if another node takes precedence.</summary>
     /// <exception cref="OperatorException">The profile is invalid or ambiguous.</exception>
     public static RemoteFleet? FindFleet(ParseResult arguments, string? distrusted = null) => FindProfile(arguments) is { } profile
-        ? new RemoteFleet(profile.Without(distrusted), arguments.InvocationConfiguration.Error) { FollowsMoves = distrusted is null }
+        ? new RemoteFleet(profile.Without(distrusted), arguments.InvocationConfiguration.Error)
+        {
+            FollowsMoves = distrusted is null,
+            Finished = BackupKeepCommand.Start,
+        }
         : null;
 
     /// <summary>Deletes a compromised server from the profile in use, so that no later command is sent to it.</summary>
@@ -82,6 +86,11 @@ internal static class LocalNode
     /// <summary>Makes a command print the node's answer to a POST request without a body.</summary>
     public static void SetPost(this Command command, Func<ParseResult, string> path) =>
         command.SetAction((arguments, cancellation) => AskAsync(arguments, node => node.PostAsync(path(arguments), "", cancellation)));
+
+    /// <summary>Whether the command goes to a node on another machine.</summary>
+    public static bool IsRemote(ParseResult arguments) =>
+        FindProfile(arguments) is not null
+        || (arguments.GetValue(Config) is null && RemoteNode.FromEnvironment() is { Api.IsLoopback: false });
 
     private static FleetProfile? FindProfile(ParseResult arguments) =>
         arguments.GetValue(Config) is null && RemoteNode.FromEnvironment() is null && !Places.Any(File.Exists) ? FleetProfile.Load() : null;

@@ -123,16 +123,20 @@ internal static class SnapshotCommand
         string file = Path.GetFullPath(arguments.GetRequiredValue(Backup));
         if (!Guard(file, () => BackupFile.MayReplace(file)))
         {
-            throw new OperatorException($"{file} exists and is not a backup, so it is not overwritten. Name another file, or delete it.");
+            throw new OperatorException($"{file} exists and is not a backup, so it is not overwritten. Name another file.");
         }
 
         using var node = LocalNode.Connect(arguments);
-        byte[] backup = await node.GetBytesAsync("snapshot", cancellationToken);
-        Guard(file, () => { PrivateFile.Replace(file, backup); return 0; });
+        await BackupDownload.RunAsync(
+            node,
+            (backup, _) => Guard(file, () => { PrivateFile.Replace(file, backup); return file; }),
+            LocalNode.IsRemote(arguments) && !BackupDownload.IsOnServer,
+            warning => arguments.InvocationConfiguration.Error.WriteLine($"nexaloak: {warning}"),
+            cancellationToken);
         await arguments.InvocationConfiguration.Output.WriteLineAsync(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"Saved {file} ({ByteSize.Describe((ulong)backup.Length)}). Only the backup key can decrypt it."
+                $"Saved {file} ({ByteSize.Describe((ulong)new FileInfo(file).Length)}). Only the backup key can decrypt it."
             )
         );
         return 0;

@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Remote;
+using NexaLoak.Orchestrator.Up;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -85,6 +86,11 @@ internal static class StatusCommand
                 $"{error.Message} A node that was removed from its fleet stops by itself, and says so in its log. "
                     + "An overloaded one may answer too late. Check that 'nexaloak node serve' runs there.",
                 error);
+        }
+
+        if (fleet is not null && BackupKeepCommand.LastFailure(fleet.Profile) is { } failure)
+        {
+            await arguments.InvocationConfiguration.Error.WriteLineAsync($"nexaloak: {UpProgress.Printable(failure)}");
         }
 
         TextWriter output = arguments.InvocationConfiguration.Output;

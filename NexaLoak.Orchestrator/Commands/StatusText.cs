@@ -189,6 +189,12 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"VPN users: {users.ToString(CultureInfo.InvariantCulture)}{(status.Vpn.Traffic is { } traffic ? $", {traffic.Text}" : "")}";
         }
 
+        if (status.Backup is { CopiedAt: { } copied } backup && (isVerbose || backup.OnlyServer is not null))
+        {
+            string place = backup.Destination switch { "telegram" => "sent to Telegram", "upload" => "uploaded", _ => "downloaded" };
+            yield return $"Last backup: {place} {Age(copied)} ago{(backup.UnsavedSince is null ? ", with all changes" : "")}";
+        }
+
         if (status.Picture is { } picture && (isVerbose || !picture.Fresh))
         {
             string heard = picture.LeaderHeardAt is { } time ? $"a leader was heard {Age(time)} ago" : "no leader was heard since the start";

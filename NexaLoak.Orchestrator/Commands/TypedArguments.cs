@@ -10,7 +10,7 @@ namespace NexaLoak.Orchestrator.Commands;
 internal static class TypedArguments
 {
     // Values that are text to the parser, but consist of numbers.
-    private static readonly string[] NumericNames = ["MS", "N.N", "ADDRESS", "IP", "IP:PORT", "PORT", "VERSION"];
+    private static readonly string[] NumericNames = ["MS", "N.N", "ADDRESS", "CHAT", "IP", "IP:PORT", "PORT", "VERSION"];
 
     /// <summary>The parsed command line.</summary>
     public static ParseResult Parse(Command root, string[] args)

@@ -46,8 +46,11 @@ internal static class UpCommand
 
     private static readonly Option<string?> Restore = new("--restore")
     {
-        Description = "A backup from which to rebuild a lost fleet on these servers. It has the domain and the token.",
+        Description =
+            "Rebuild a lost fleet on these servers from a backup, or from the newest in a directory. Without FILE, use the newest "
+            + "that this machine keeps. A backup has the domain and the token.",
         HelpName = "FILE",
+        Arity = ArgumentArity.ZeroOrOne,
     };
 
     private static readonly Option<string[]> RecoveryFiles = new("--recovery-file")
@@ -201,8 +204,24 @@ internal static class UpCommand
             "nexaloak up localhost --domain vpn.example.com",
             "nexaloak up root@203.0.113.5 --domain panel.example.com --replace-panel",
             "nexaloak up admin@203.0.113.4:2222 --domain vpn.example.com --dry-run",
+            "nexaloak up root@203.0.113.7 --restore",
             "nexaloak up root@203.0.113.7 --restore fleet.backup --recovery-file recovery.pem"
         );
+    }
+
+    /// <summary>Moves <c>--restore</c> behind the servers if one follows it, which would otherwise be read as the file.</summary>
+    public static string[] Reorder(string[] args)
+    {
+        int index = args is ["up", ..] ? Array.IndexOf(args, "--restore") : -1;
+        return
+            index > 0
+            && args.ElementAtOrDefault(index + 1) is { } next
+            && !Path.Exists(next)
+            && !next.EndsWith(".backup", StringComparison.Ordinal)
+            && !next.Contains('/')
+            && (next.Contains('@') || next == SshTarget.LocalHost || FleetRules.IsAddress(next.Split(':')[0]))
+            ? [.. args[..index], .. args[(index + 1)..], args[index]]
+            : args;
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
@@ -228,8 +247,8 @@ internal static class UpCommand
 
     private static async Task<int> SetUpAsync(ParseResult arguments, string scratch, CancellationToken cancellationToken)
     {
-        UpRequest request = await ReadRequestAsync(arguments, cancellationToken) with { Scratch = scratch };
         var progress = new UpProgress(arguments.InvocationConfiguration.Output);
+        UpRequest request = await ReadRequestAsync(arguments, progress, cancellationToken) with { Scratch = scratch };
         using var exclusive = new UpLock(FleetProfile.ConfigDirectory);
         using var connections = new FleetConnections(progress);
         UpPlan plan = await new PreflightCheck(connections, progress).RunAsync(request, cancellationToken);
@@ -258,7 +277,7 @@ internal static class UpCommand
         return 0;
     }
 
-    private static async Task<UpRequest> ReadRequestAsync(ParseResult arguments, CancellationToken cancellationToken)
+    private static async Task<UpRequest> ReadRequestAsync(ParseResult arguments, UpProgress progress, CancellationToken cancellationToken)
     {
         IEnumerable<SshTarget> targets = arguments
             .GetRequiredValue(Servers)
@@ -283,14 +302,15 @@ internal static class UpCommand
 
         string domain = CheckedOption.ReadDomain(arguments.CommandResult, Domain);
         var keys = RecoveryFile.Read(arguments.GetValue(RecoveryFiles) ?? []);
-        OpenedBackup? backup = arguments.GetValue(Restore) is { } path
-            ? OpenedBackup.Read(path, keys.BackupKeys is [] ? ReadSavedKeys(arguments, domain) : keys, RecoveryFiles.Name)
-            : null;
+        (string File, OpenedBackup Backup)? chosen = arguments.GetResult(Restore) is null
+            ? null
+            : ChooseBackup(arguments, domain, keys, progress);
+        OpenedBackup? backup = chosen?.Backup;
         return new UpRequest([.. targets], backup is null ? domain : RestoreCheck.NameOf(backup, domain))
         {
             Keys = keys,
             Backup = backup,
-            BackupDirectory = backup is null ? "." : Path.GetDirectoryName(Path.GetFullPath(arguments.GetValue(Restore)!))!,
+            BackupDirectory = chosen is null ? "." : Path.GetDirectoryName(Path.GetFullPath(chosen.Value.File))!,
             ReplacesPanel = arguments.GetValue(ReplacePanel),
             IsDryRun = arguments.GetValue(DryRun),
             VpnPort = arguments.GetValue(VpnPort),
@@ -314,9 +334,25 @@ internal static class UpCommand
         };
     }
 
-    private static RecoveryFile ReadSavedKeys(ParseResult arguments, string domain) =>
-        (arguments.GetValue(Out) ?? (FleetProfile.Load(domain) ?? FleetProfile.Load())?.FleetDirectory) is { } directory
-        && RecoveryFile.In(directory) is { BackupKeys: [_, ..] } keys
+    private static (string, OpenedBackup) ChooseBackup(ParseResult arguments, string domain, RecoveryFile keys, UpProgress progress)
+    {
+        // With a file and its key, it does not matter which of several fleets this machine administers.
+        string? path = arguments.GetValue(Restore);
+        string? named = arguments.GetValue(Out);
+        bool needsProfile = named is null && (path is null || keys.BackupKeys is []);
+        FleetProfile? profile = FleetProfile.Load(domain)
+            ?? (
+                needsProfile ? FleetProfile.Load()
+                : FleetProfile.ListNames() is [var only] ? FleetProfile.Load(only)
+                : null
+            );
+        string?[] directories = [named, profile?.FleetDirectory, profile?.SeparateBackupDirectory];
+        keys = keys.BackupKeys is [] ? ReadSavedKeys(named ?? profile?.FleetDirectory) : keys;
+        return new RestoreChoice([.. directories.OfType<string>()], keys, progress, TimeProvider.System).Open(path);
+    }
+
+    private static RecoveryFile ReadSavedKeys(string? directory) =>
+        directory is not null && RecoveryFile.In(directory) is { BackupKeys: [_, ..] } keys
             ? keys
             : throw new OperatorException(
                 $"No key for the backup was found. With --recovery-file, name your copy of {RecoveryFile.Name}, "

@@ -159,6 +159,12 @@ internal static class Advised
 
     public static Message ConfigureAlerts() => Command("setAlertConfig", "alerts set FILE");
 
+    public static Message TurnOnBackups() => Command("createBackupKey", "backup schedule --public-key PUBLIC_KEY");
+
+    public static Message SaveBackup() => Command("downloadBackup", "backup save FILE");
+
+    public static Message SendBackups() => Command("updateBackupSchedule", "backup schedule --telegram CHAT");
+
     public static Message SetBackupTarget() => Command("updateBackupSchedule", "backup schedule --upload URL");
 
     public static Message RemoveSecret(string name) => Command("deleteSecret", $"secrets remove {name}", ("name", name));

@@ -97,6 +97,12 @@ internal sealed class OpenedBackup
         return null;
     }
 
+    /// <summary>Whether it has a later state than another backup. Within a fleet the log decides, because a clock may be wrong.</summary>
+    public bool IsNewerThan(OpenedBackup other) =>
+        Content.Cluster == other.Content.Cluster
+            ? (Content.Term, Content.State.AppliedIndex).CompareTo((other.Content.Term, other.Content.State.AppliedIndex)) > 0
+            : Content.TimeUnixMs > other.Content.TimeUnixMs;
+
     /// <summary>The value of a secret; <c>null</c> if the backup lacks it.</summary>
     public byte[]? Secret(string name) =>
         Fleet.Secrets.Secrets.GetValueOrDefault(name) is { } secret ? _stateKey?.Unseal(secret.Sealed.Span, Content.Cluster, name) : null;

@@ -21,6 +21,7 @@ internal static partial class DashboardTunnel
         string[] options,
         TextWriter output,
         bool wantsJson,
+        Func<CancellationToken, Task> whileOpen,
         CancellationToken cancellationToken
     )
     {
@@ -42,7 +43,19 @@ internal static partial class DashboardTunnel
 
         await CheckAsync(local, server, cancellationToken);
         await PrintAsync($"http://{local}/{link.Fragment}", $"\nThe SSH tunnel to {server} stays open until you press Ctrl-C.");
+        using var open = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task work = whileOpen(open.Token);
         await session.WaitForEndAsync(cancellationToken);
+        await open.CancelAsync();
+        try
+        {
+            await work;
+        }
+        catch (OperationCanceledException)
+        {
+            // It ends with the tunnel.
+        }
+
         throw OperatorException.Unavailable($"The SSH tunnel to {server} has closed. Run 'nexaloak dashboard' again.");
 
         Task PrintAsync(string url, string note = "") =>

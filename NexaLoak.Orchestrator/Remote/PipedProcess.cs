@@ -1,6 +1,9 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.IO.Pipes;
+using System.Runtime.InteropServices;
 using System.Text;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Remote;
 
@@ -15,6 +18,7 @@ internal sealed class PipedProcess : Stream
     private readonly Stream _output;
     private readonly Task<string> _error;
     private int _isDisposed;
+    private bool _isDetached;
 
     /// <exception cref="Win32Exception">The program cannot be started.</exception>
     public PipedProcess(IReadOnlyList<string> command, params (string Name, string Value)[] environment)
@@ -126,11 +130,25 @@ internal sealed class PipedProcess : Stream
         _process.WaitForExit(timeout);
     }
 
+    /// <summary>A handle of its standard input that the next child process inherits.</summary>
+    public SafeHandle ShareInput() => InheritedPipes.Share(((PipeStream)_input).SafePipeHandle);
+
+    /// <summary>Closes the pipes, and leaves the process running.</summary>
+    public void Detach()
+    {
+        _isDetached = true;
+        Dispose();
+    }
+
     protected override void Dispose(bool disposing)
     {
         if (disposing && Interlocked.Exchange(ref _isDisposed, 1) == 0)
         {
-            _process.Kill();
+            if (!_isDetached)
+            {
+                _process.Kill();
+            }
+
             _input.Dispose();
             _output.Dispose();
             _process.Dispose();

@@ -1,11 +1,13 @@
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 
 namespace NexaLoak.Orchestrator.Remote;
 
 /// <summary>
 /// One login by the system's OpenSSH client, whose control master carries all further commands. It ends with this process, however that
-/// ends.
+/// ends, or with the process to which it was handed over.
 /// </summary>
 internal sealed class SshConnection : IDisposable
 {
@@ -52,7 +54,7 @@ internal sealed class SshConnection : IDisposable
     ];
 
     private readonly string _socket;
-    private readonly PipedProcess _janitor;
+    private readonly PipedProcess? _janitor;
     private PipedProcess? _master;
     private bool _isDisposed;
 
@@ -64,6 +66,9 @@ internal sealed class SshConnection : IDisposable
         _socket = Path.Combine(directory, "s");
         _janitor = new PipedProcess(["/bin/sh", "-c", CleanUp, "sh", directory]);
     }
+
+    /// <summary>Uses the connection that the parent process has handed over.</summary>
+    public SshConnection(string socket) => _socket = socket;
 
     /// <summary>Whether the account is root.</summary>
     public bool IsRoot { get; private set; }
@@ -118,13 +123,26 @@ internal sealed class SshConnection : IDisposable
     /// <summary>Completes when the connection has ended.</summary>
     public Task WaitForEndAsync(CancellationToken cancellationToken) => _master!.WaitForExitAsync(cancellationToken);
 
+    /// <summary>Starts a process that outlives this one. It inherits the pipes that keep the connection open.</summary>
+    /// <param name="command">The program and its arguments.</param>
+    /// <param name="input">Makes its standard input from the path of the control socket.</param>
+    public void HandOver(IReadOnlyList<string> command, Func<string, string> input)
+    {
+        using SafeHandle master = _master!.ShareInput();
+        using SafeHandle janitor = _janitor!.ShareInput();
+        using var heir = new PipedProcess(command);
+        heir.Write(Encoding.UTF8.GetBytes(input(_socket)));
+        Array.ForEach([heir, _master, _janitor], process => process.Detach());
+        _isDisposed = true;
+    }
+
     public void Dispose()
     {
         if (!_isDisposed)
         {
             _isDisposed = true;
-            _janitor.CloseInput(CleanUpTimeout);
-            _janitor.Dispose();
+            _janitor?.CloseInput(CleanUpTimeout);
+            _janitor?.Dispose();
             _master?.Dispose();
         }
     }

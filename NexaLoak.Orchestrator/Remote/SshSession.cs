@@ -161,6 +161,19 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
     /// <inheritdoc cref="SshConnection.WaitForEndAsync"/>
     public Task WaitForEndAsync(CancellationToken cancellationToken) => Login.WaitForEndAsync(cancellationToken);
 
+    /// <summary>Passes the login to a process that outlives this one, and calls <see cref="Inherit"/> with its standard input.</summary>
+    /// <exception cref="System.ComponentModel.Win32Exception">The program cannot be started.</exception>
+    /// <exception cref="IOException">It has ended at once.</exception>
+    public void HandOver(IReadOnlyList<string> command) =>
+        Login.HandOver(command, socket => string.Join('\0', socket, _sudo, _passwordLine));
+
+    /// <summary>Continues the login that the parent process has handed over.</summary>
+    /// <exception cref="OperatorException">The input is not from <see cref="HandOver"/>.</exception>
+    public static SshSession Inherit(SshTarget target, string input) =>
+        input.Split('\0') is [var socket, var sudo, var passwordLine]
+            ? new SshSession(target, new SshConnection(socket)) { _sudo = sudo, _passwordLine = passwordLine }
+            : throw OperatorException.Invalid("Only nexaloak itself starts this command. Run 'nexaloak backup save FILE' instead.");
+
     /// <summary>Makes a text one word of a shell script.</summary>
     public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 

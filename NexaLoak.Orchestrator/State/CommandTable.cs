@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Alerts;
 using NexaLoak.Orchestrator.Fleet.Announcements;
+using NexaLoak.Orchestrator.Fleet.Backups;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Clock;
 using NexaLoak.Orchestrator.Fleet.Containment;
@@ -34,6 +35,7 @@ internal static class CommandTable
         AccessCommandTable.Rows,
         AlertCommandTable.Rows,
         AnnouncementCommandTable.Rows,
+        BackupCommands.Rows,
         BanCommandTable.Rows,
         ClockCommandTable.Rows,
         ContainmentCommandTable.Rows,

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Backups;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -30,7 +31,7 @@ internal static class FleetCommands
 
         return RequestCommands.ApplyOnce(fleet, command, () =>
         {
-            Transition done = RuleTags.Observe(fleet, CarryOut(fleet, command, committedTerm));
+            Transition done = BackupCommands.Observe(RuleTags.Observe(fleet, CarryOut(fleet, command, committedTerm)), command);
             return WebhookCommands.Observe(fleet, Leaks.Observe(fleet, done, command), command);
         });
     }

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Alerts;
 using NexaLoak.Orchestrator.Fleet.Announcements;
+using NexaLoak.Orchestrator.Fleet.Backups;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Clock;
 using NexaLoak.Orchestrator.Fleet.Containment;
@@ -31,6 +32,7 @@ internal static class StateParts
         new AccessStatePart(),
         new AlertsStatePart(),
         new AnnouncementsStatePart(),
+        new BackupsStatePart(),
         new BansStatePart(),
         new ClockStatePart(),
         new ContainmentStatePart(),

@@ -11,6 +11,7 @@ using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Preflight;
+using NexaLoak.Orchestrator.Xray.Config;
 
 namespace NexaLoak.Orchestrator.Up;
 
@@ -96,6 +97,10 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
             await AskAsync([.. words.TakeWhile(IsBeforeSeparator), "--json", .. words.SkipWhile(IsBeforeSeparator)], cancellationToken)
         )!;
 
+    /// <summary>The fleet's VPN config.</summary>
+    public async Task<OperatorDocument> ReadConfigAsync(CancellationToken cancellationToken) =>
+        OperatorDocument.Parse(await AskAsync(["vpn", "show", "--operator"], cancellationToken), "the fleet's VPN config");
+
     /// <summary>The names of the fleet's users.</summary>
     public async Task<string[]> ListUsersAsync(CancellationToken cancellationToken) =>
         [.. (await AskJsonAsync(["users", "list"], cancellationToken)).AsArray().Select(user => (string)user!["name"]!)];
@@ -122,7 +127,7 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
         session.StartAsRootAsync(script, reason => $"{Host} failed to {task}: {UpProgress.Printable(reason)}", cancellationToken);
 
     /// <summary>A client for the API of the server's node.</summary>
-    public OperatorClient OpenClient() => new(new Channel(session), RequestTimeout);
+    public OperatorClient OpenClient() => new(new SessionChannel(session, new FleetServer("", Target)), RequestTimeout);
 
     /// <inheritdoc/>
     public void Dispose() => session.Dispose();
@@ -170,15 +175,5 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
             // Only a jump host may know the name. The server's own addresses decide then.
             return [];
         }
-    }
-
-    private sealed class Channel(SshSession session) : INodeChannel
-    {
-        public Task<string> OpenAsync(CancellationToken cancellationToken) => Task.FromResult(session.Target.ToString());
-
-        public SocketsHttpHandler CreateHandler() => NodeLogin.HandlerFor(() => (session, new FleetServer("", session.Target)));
-
-        /// <summary>The session stays open for the later stages.</summary>
-        public void Dispose() { }
     }
 }

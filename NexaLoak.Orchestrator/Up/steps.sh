@@ -85,14 +85,6 @@ found() {
     nexaloak install "$files"
 }
 
-# print_backup: prints a new backup as a line of Base64.
-print_backup() {
-    files="$(mktemp -d)"
-    trap 'rm -rf "$files"' EXIT
-    nexaloak snapshot save "$files/backup" --config "$configuration"
-    base64 -w0 "$files/backup"
-}
-
 # join_fleet OPTION...: reads the token.
 join_fleet() {
     # The fleet refuses the key of an earlier attempt once it has removed that member.

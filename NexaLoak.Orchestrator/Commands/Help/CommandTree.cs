@@ -32,8 +32,8 @@ internal static class CommandTree
     /// <summary>The option's name, then its aliases.</summary>
     public static IEnumerable<string> Spellings(this Option option) => option.Aliases.Prepend(option.Name);
 
-    /// <summary>Whether a value must follow the option.</summary>
-    public static bool TakesValue(this Option option) => option.Arity.MinimumNumberOfValues > 0;
+    /// <summary>Whether a value may follow the option. A flag takes none.</summary>
+    public static bool TakesValue(this Option option) => option.Arity.MinimumNumberOfValues > 0 || option.ValueType == typeof(string);
 
     /// <summary>The first sentence of the description, without its period.</summary>
     public static string Summary(this Symbol symbol) => (symbol.Description ?? "").Split(". ")[0].TrimEnd('.');

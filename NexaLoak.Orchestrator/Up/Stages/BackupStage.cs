@@ -1,7 +1,6 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Sealing;
@@ -39,19 +38,21 @@ internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgres
             await ScheduleAsync(directory, cancellationToken);
         }
 
-        string output = await voter.StepAsync("create a backup", ["print_backup"], "", cancellationToken);
-        byte[] backup = Convert.FromBase64String(output.TrimEnd().Split('\n')[^1]);
-        string saved = Path.Combine(
-            directory,
-            string.Create(CultureInfo.InvariantCulture, $"{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}.backup")
+        using OperatorClient node = voter.OpenClient();
+        string saved = await BackupDownload.RunAsync(
+            node,
+            new BackupFolder(directory, TimeProvider.System).Add,
+            isOffServers: !BackupDownload.IsOnServer,
+            progress.Detail,
+            cancellationToken
         );
-        PrivateFile.Replace(saved, backup);
+        byte[] backup = await File.ReadAllBytesAsync(saved, cancellationToken);
         progress.Detail($"saved {saved}");
 
         string file = Path.Combine(directory, RecoveryFile.Name);
         using ECDiffieHellman? key = OpenedBackup.FindKey(backup, RecoveryFile.In(directory));
         bool wasOnServer = secrets.Any(name => name!.StartsWith(SecretNames.AuthorityPrefix, StringComparison.Ordinal));
-        if (key is not null && wasOnServer && !FleetSetUp.IsOnServer)
+        if (key is not null && wasOnServer && !BackupDownload.IsOnServer)
         {
             await voter.StoreSecretAsync(SecretNames.RecoverySaved, "yes", cancellationToken);
         }
@@ -70,6 +71,10 @@ internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgres
         new RecoveryFile(Authority: null, [key.ExportPkcs8PrivateKeyPem()]).AddTo(directory);
         string[] command = ["snapshot", "schedule", "--key", BackupFile.WriteKey(key.ExportSubjectPublicKeyInfo())];
         await voter.ChangeAsync("schedule backups", command, cancellationToken);
-        progress.Detail("each voter keeps daily backups; to store them elsewhere too, run 'nexaloak backup schedule --upload URL'");
+        progress.Detail(
+            BackupDownload.IsOnServer
+                ? "each voter keeps daily backups; to send them elsewhere, run 'nexaloak backup schedule' with --telegram or --upload"
+                : "each voter keeps daily backups, and this machine updates its own whenever you run a command"
+        );
     }
 }

@@ -163,17 +163,29 @@ internal static class ProviderCalls
         const string Updates =
             $$"""{"ok":true,"result":[{"message":{{Message}},"update_id":1},{"callback_query":{{Callback}},"update_id":2}]}""";
         const string Sent = """{"ok":true,"result":{"message_id":1}}""";
-        return Chat(
-            api => new TelegramChat(
+        var file = new ChatFile(
+            "fleet.backup",
+            "caption",
+            [
+                [1],
+            ]
+        );
+        return
+        [
+            .. Chat(Bot, tell: [Sent], listen: [Updates, Sent, Sent, """{"ok":true,"result":true}"""]),
+            new(typeof(TelegramChat), nameof(IFileChat.SendFileAsync), [Sent], Done, (api, stop) =>
+                DoneAsync(Bot(api).SendFileAsync("5", file, stop))
+            ),
+        ];
+
+        static TelegramChat Bot(ScriptedProvider api) =>
+            new(
                 new TelegramClient(api.Address, "1:secret", api.Http, new SkippingTimeProvider()),
                 ImmutableDictionary<string, Scopes>.Empty,
                 [5],
                 new SkippingTimeProvider(),
                 NullLogger.Instance
-            ),
-            tell: [Sent],
-            listen: [Updates, Sent, Sent, """{"ok":true,"result":true}"""]
-        );
+            );
     }
 
     private static ProviderCall[] Discord()

@@ -240,29 +240,11 @@ public sealed class RemoteCommandTests
         var link = new Uri(Regex.Match(run.Text, @"http://127\.0\.0\.1:\d+/#log-in/\S+").Value);
         using var browser = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         Assert.That(await browser.GetStringAsync(link), Does.Contain("<html"));
-        Assert.That(SshProcesses(), Is.Not.Empty);
+        Assert.That(_machine.SshProcesses(), Is.Not.Empty);
 
         await run.TerminateAsync("KILL");
 
-        await Eventually.Holds(() => SshProcesses().Count == 0, "ssh ends although the browser is still connected");
-    }
-
-    private List<string> SshProcesses()
-    {
-        List<string> found = [];
-        foreach (string process in Directory.EnumerateDirectories("/proc").Where(path => Path.GetFileName(path).All(char.IsAsciiDigit)))
-        {
-            try
-            {
-                found.Add(File.ReadAllText(Path.Combine(process, "cmdline")));
-            }
-            catch (IOException)
-            {
-                // It has just ended.
-            }
-        }
-
-        return found.FindAll(command => command.Contains(_machine.PathOf("config"), StringComparison.Ordinal));
+        await Eventually.Holds(() => _machine.SshProcesses().Count == 0, "ssh ends although the browser is still connected");
     }
 
     private void RequireSudo()

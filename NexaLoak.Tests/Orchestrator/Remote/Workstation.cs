@@ -141,6 +141,25 @@ internal sealed class Workstation : IDisposable
         ]);
     }
 
+    /// <summary>The command lines of this machine's running SSH clients.</summary>
+    public List<string> SshProcesses()
+    {
+        List<string> found = [];
+        foreach (string process in Directory.EnumerateDirectories("/proc").Where(path => Path.GetFileName(path).All(char.IsAsciiDigit)))
+        {
+            try
+            {
+                found.Add(File.ReadAllText(Path.Combine(process, "cmdline")));
+            }
+            catch (IOException)
+            {
+                // It has just ended.
+            }
+        }
+
+        return found.FindAll(command => command.Contains(PathOf("config"), StringComparison.Ordinal));
+    }
+
     public void Dispose()
     {
         _launcher.Dispose();

@@ -46,6 +46,10 @@ internal static class AccessCommandGenerator
             4 => new Command { MuteAlerts = new MuteAlerts { Server = number == 0 ? "" : $"n{number}", UntilUnixMs = isOver ? 0 : 1_900_000_000_001L } },
             5 when number % 2 == 1 => new Command { DismissAdvice = new DismissAdvice { Id = name, IsDismissed = !isOver } },
             5 => new Command { NoteChat = new NoteChat { Chat = name, Place = isOver ? "" : "7" } },
+            6 when name == "t2" => new Command
+            {
+                RecordBackupCopy = new RecordBackupCopy { Revision = isOver ? 0 : 1, Destination = (BackupDestination)number },
+            },
             6 => new Command { ConfirmNodes = new ConfirmNodes { Names = { isOver ? [] : [name] } } },
             _ => new Command
             {

@@ -16,7 +16,7 @@ internal static class ExemptOperations
                 "No link, URL, record or engine config depends on it.",
                 "setAlertConfig testAlertConfig muteAlerts createToken deleteToken createLoginLink logIn setBackupSchedule setWebhook",
                 "deleteWebhook createAnnouncement withdrawAnnouncement updateBranding runSpeedTest createProbe deleteProbe testCloud",
-                "dismissAdvice keepCloudServer renameUser uploadVpnFile testLinks"
+                "dismissAdvice keepCloudServer renameUser uploadVpnFile recordBackupCopy testLinks"
             ),
             .. Because("The simulation runs no site.", "setAdminName enableDashboard disableDashboard logOut"),
             .. Because(

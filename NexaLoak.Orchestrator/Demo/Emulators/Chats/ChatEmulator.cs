@@ -180,7 +180,8 @@ internal sealed class ChatEmulator : IAsyncDisposable
     private async Task AnswerAsync(HttpContext context)
     {
         string path = context.Request.Path.Value!;
-        JsonElement body = HttpMethods.IsPost(context.Request.Method) ? (await JsonDocument.ParseAsync(context.Request.Body)).RootElement : default;
+        JsonElement body = context.Request.HasFormContentType ? await ReadFormAsync(context.Request)
+            : HttpMethods.IsPost(context.Request.Method) ? (await JsonDocument.ParseAsync(context.Request.Body)).RootElement : default;
         (int status, JsonNode answer) = path.StartsWith("/discord/", StringComparison.Ordinal)
             ? AnswerDiscord(context, body)
             : !path.StartsWith($"/bot{Token}/", StringComparison.Ordinal) ? (StatusCodes.Status401Unauthorized, Refusal(StatusCodes.Status401Unauthorized, "Unauthorized"))
@@ -191,6 +192,21 @@ internal sealed class ChatEmulator : IAsyncDisposable
             context.Response.ContentType = "application/json";
             await context.Response.WriteAsync(answer.ToJsonString(), context.RequestAborted);
         }
+    }
+
+    // A file becomes a field with its content in Base64.
+    private static async Task<JsonElement> ReadFormAsync(HttpRequest request)
+    {
+        IFormCollection form = await request.ReadFormAsync();
+        var fields = new JsonObject(form.Select(field => KeyValuePair.Create(field.Key, (JsonNode?)field.Value.ToString())));
+        foreach (IFormFile file in form.Files)
+        {
+            using var content = new MemoryStream();
+            await file.CopyToAsync(content);
+            fields[file.Name] = Convert.ToBase64String(content.ToArray());
+        }
+
+        return JsonElement.Parse(fields.ToJsonString());
     }
 
     private static JsonObject Refusal(int status, string why) => new() { ["ok"] = false, ["error_code"] = status, ["description"] = why };
@@ -204,9 +220,9 @@ internal sealed class ChatEmulator : IAsyncDisposable
         {
             case "getUpdates":
                 return await UpdatesAsync(body.TryGetProperty("offset", out JsonElement offset) ? offset.GetInt64() : 0, aborted);
-            case "sendMessage" when body.GetProperty("chat_id").ToString() == Blocker.ToString(CultureInfo.InvariantCulture):
+            case "sendMessage" or "sendDocument" when ChatOf(body) == Blocker:
                 return (StatusCodes.Status403Forbidden, Refusal(StatusCodes.Status403Forbidden, "Forbidden: bot was blocked by the user"));
-            case "sendMessage" when _isMigrated && ChatOf(body) == Group:
+            case "sendMessage" or "sendDocument" when _isMigrated && ChatOf(body) == Group:
                 Interlocked.Increment(ref _redirects);
                 (int status, JsonNode refusal) = BadRequest("group chat was upgraded to a supergroup chat");
                 refusal["parameters"] = new JsonObject { ["migrate_to_chat_id"] = Supergroup };
@@ -224,6 +240,10 @@ internal sealed class ChatEmulator : IAsyncDisposable
                     || !preview.TryGetProperty("is_disabled", out JsonElement disabled) || !disabled.GetBoolean();
                 _replies.Enqueue(new ChatReply("telegram", body.Text("text"), key) { Recipient = ChatOf(body), HasPreview = hasPreview });
                 return (StatusCodes.Status200OK, new JsonObject { ["ok"] = true, ["result"] = new JsonObject { ["message_id"] = 2, ["date"] = Now(), ["chat"] = Chat(Operator), ["text"] = "" } });
+            case "sendDocument":
+                byte[] document = body.GetProperty("document").GetBytesFromBase64();
+                _replies.Enqueue(new ChatReply("telegram", body.Text("caption"), null) { Recipient = ChatOf(body), File = document });
+                return (StatusCodes.Status200OK, new JsonObject { ["ok"] = true, ["result"] = new JsonObject { ["message_id"] = 2 } });
             case "answerCallbackQuery":
                 return body.Text("callback_query_id").Length == 0
                     ? BadRequest("query ID is invalid")

@@ -11,4 +11,7 @@ internal sealed record ChatReply(string Chat, string Text, string? Confirm)
 
     /// <summary>Whether the service would fetch the links in it for a preview.</summary>
     public bool HasPreview { get; init; }
+
+    /// <summary>The content of the attached file; <c>null</c> for none.</summary>
+    public byte[]? File { get; init; }
 }

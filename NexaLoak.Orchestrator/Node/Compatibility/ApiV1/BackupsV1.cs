@@ -32,5 +32,6 @@ internal static class BackupsV1
 
     public static string Describe(BackupScheduleResponse plan) =>
         $"Each voter creates a backup every {Words.Duration(plan.EveryHours * TimeSpan.MillisecondsPerHour)} from now on, and "
-        + $"keeps {plan.Keep}.{(plan.UploadHost is { } host ? $" The leader also uploads each one to {host}." : "")}";
+        + $"keeps {plan.Keep}.{(plan.UploadHost is { } host ? $" The leader also uploads each one to {host}." : "")}"
+        + (plan.TelegramChat is { } chat ? $" The Telegram bot sends one as often to the chat {chat}." : "");
 }

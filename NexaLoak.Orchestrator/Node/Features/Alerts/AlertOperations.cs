@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
@@ -7,6 +8,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Providers.Chats;
 
 namespace NexaLoak.Orchestrator.Features.Alerts;
 
@@ -93,6 +95,8 @@ internal static class AlertOperations
             .AddSingleton<AlertDocument>()
             .AddSingleton<AlertPlanReader>()
             .CheckSecretWith<AlertPlanReader>()
+            .AddSingleton<ITelegramFiles, AlertChannels>()
+            .AddSingleton<IStatusSource, MissingAlertChannels>()
             .AddSingleton<Messenger>()
             .AddSingleton<ChatDesk>()
             .AddController<NoLeaderWatch>()

@@ -2,6 +2,9 @@ using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Backups;
+using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Consensus;
 using Raft.Core.Node;
 
@@ -9,7 +12,8 @@ namespace NexaLoak.Orchestrator.Features.Backups;
 
 /// <summary>Keeps backups on each server that votes, so that no single disk has them all, and puts them elsewhere while it leads.</summary>
 internal sealed partial class BackupController(
-    BackupPlanReader plans, BackupMaker maker, NodeDescription self, IRaft raft, TimeProvider time, ILogger<BackupController> logger)
+    BackupPlanReader plans, BackupMaker maker, NodeDescription self, IRaft raft, FleetState state, FleetProposer proposer,
+    TimeProvider time, ILogger<BackupController> logger)
     : Controller(time, logger)
 {
     private const string Pattern = "nexaloak-*.backup";
@@ -18,6 +22,7 @@ internal sealed partial class BackupController(
 
     private readonly HttpClient _http = OutgoingHttp.Create(Patience);
     private string _pendingUpload = "";
+    private long _savedRevision;
 
     /// <summary>Where they lie.</summary>
     public string Folder => Path.Combine(self.DataDirectory, "backups");
@@ -45,6 +50,7 @@ internal sealed partial class BackupController(
         Health.Report(plans.Error);
         if (plan.Key.Length > 0 && raft.Status.IsReady && (Time.GetUtcNow() - Newest() >= plan.Every || HasNewTarget(plan)))
         {
+            _savedRevision = state.View.Fleet.BackupCopies.Revision;
             string name = Save(plan);
             PrivateFile.Replace(TargetFile, TargetOf(plan));
             _pendingUpload = raft.Status.Role == Role.Leader ? name : "";
@@ -64,6 +70,12 @@ internal sealed partial class BackupController(
             }
 
             _pendingUpload = "";
+            if (BackupCommands.AreActive(state.View.Fleet))
+            {
+                // If this is lost, the status only understates what is safe until the next upload.
+                var copy = new RecordBackupCopy { Revision = _savedRevision, Destination = BackupDestination.Upload };
+                proposer.TryForward(new Command { RecordBackupCopy = copy });
+            }
         }
     }
 

@@ -1,10 +1,13 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Backups;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Providers.Chats;
 using NexaLoak.Orchestrator.Sealing;
 
 namespace NexaLoak.Orchestrator.Features.Backups;
@@ -26,6 +29,27 @@ internal static class BackupOperations
     {
         MediaType = MediaType,
         IsSecurityEvent = true,
+    };
+
+    public static readonly ApiOperation<EmptyRequest, BackupCopyResponse> GetCopy = new(
+        Json,
+        "getBackupCopy",
+        "GET /backup/copy",
+        Scopes.Read,
+        "Show which changes have a backup off the servers.",
+        (_, context) => BackupCopyStatus.Of(context.Fleet)
+    );
+
+    public static readonly ApiOperation<BackupCopyRequest, BackupCopyResponse> RecordCopy = new(
+        Json,
+        "recordBackupCopy",
+        "PUT /backup/copy",
+        Scopes.Admin,
+        "Record that a downloaded backup is stored off the servers.",
+        RecordCopyAsync
+    )
+    {
+        Recover = (_, context) => BackupCopyStatus.Of(context.Fleet),
     };
 
     public static readonly ApiOperation<EmptyRequest, BackupKeyResponse> CreateKey = new(
@@ -59,7 +83,7 @@ internal static class BackupOperations
         "setBackupSchedule",
         "PUT /backup/schedule",
         Scopes.Admin,
-        "Set the backup key, interval and upload URL.",
+        "Set the backup key, interval and destinations.",
         (request, context) => StoreAsync(request, mergedWith: null, testsUpload: true, context)
     )
     {
@@ -93,11 +117,13 @@ internal static class BackupOperations
             .AddSingleton<BackupPlanReader>()
             .CheckSecretWith<BackupPlanReader>()
             .AddSingleton<BackupMaker>()
-            .AddController<BackupController>();
+            .AddSingleton<IStatusSource, BackupCopyStatus>()
+            .AddController<BackupController>()
+            .AddController<TelegramBackupController>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapBackup(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(Download, CreateKey, GetSchedule, SetSchedule, UpdateSchedule, ConfirmServers);
+        routes.MapOperations(Download, GetCopy, RecordCopy, CreateKey, GetSchedule, SetSchedule, UpdateSchedule, ConfirmServers);
 
     /// <summary>A schedule with the fields that are set.</summary>
     public static ContentRequest ToDocument(UpdateBackupScheduleRequest fields)
@@ -108,6 +134,7 @@ internal static class BackupOperations
             ["keep"] = fields.Keep,
             ["key"] = fields.Key,
             ["upload"] = fields.Upload is "" ? null : fields.Upload,
+            ["telegram"] = fields.TelegramChat is "" ? null : fields.TelegramChat,
         };
         return new(new JsonObject(all.Where(field => field.Value is not null)).ToJsonString());
     }
@@ -123,6 +150,18 @@ internal static class BackupOperations
                 await body.WriteAsync(block);
             }
         };
+
+    private static async Task<BackupCopyResponse> RecordCopyAsync(BackupCopyRequest request, RequestContext context)
+    {
+        // Until an upgrade is finished there is nothing to record, and the download has succeeded all the same.
+        if (BackupCommands.AreActive(context.Fleet))
+        {
+            var copy = new RecordBackupCopy { Revision = request.Revision, Destination = BackupDestination.Operator };
+            await context.SendAsync(new Command { RecordBackupCopy = copy });
+        }
+
+        return BackupCopyStatus.Of(context.Fleet);
+    }
 
     private static async Task<BackupKeyResponse> CreateKeyAsync(RequestContext context)
     {
@@ -159,6 +198,11 @@ internal static class BackupOperations
             context.RequireMayRunPrograms("nexaloak backup schedule --public-key");
         }
 
+        if (plan.TelegramChat is not null && plan.TelegramChat != context.Get<BackupPlanReader>().Current.TelegramChat)
+        {
+            await RequireBotAsync(context);
+        }
+
         if (testsUpload && await TestUploadAsync(plan, context) is { } failure)
         {
             context.Warn(failure);
@@ -181,6 +225,16 @@ internal static class BackupOperations
         return ToResponse(plan);
     }
 
+    private static async Task RequireBotAsync(RequestContext context)
+    {
+        // An earlier version would refuse the whole schedule, and make no backups.
+        await context.Get<FleetRequests>().WaitForVersionAsync(7, context.Cancellation);
+        if (context.Get<ITelegramFiles>().Bot is null)
+        {
+            throw new OperatorException(TelegramBackupController.NoBot);
+        }
+    }
+
     private static Task<BackupScheduleResponse> UpdateScheduleAsync(UpdateBackupScheduleRequest request, RequestContext context)
     {
         FleetData basis = context.Fleet;
@@ -188,7 +242,8 @@ internal static class BackupOperations
         if (context.Get<BackupPlanReader>().Current is { Key.Length: > 0 } current)
         {
             string? upload = request.Clears(nameof(request.Upload)) ? null : request.Upload ?? current.Upload?.OriginalString;
-            request = new(request.EveryHours ?? (int)current.Every.TotalHours, request.Keep ?? current.Kept, upload, request.Key);
+            string? chat = request.Clears(nameof(request.TelegramChat)) ? null : request.TelegramChat ?? current.TelegramChat;
+            request = new(request.EveryHours ?? (int)current.Every.TotalHours, request.Keep ?? current.Kept, upload, request.Key, chat);
         }
 
         return StoreAsync(ToDocument(request), basis, testsUpload, context);
@@ -208,5 +263,6 @@ internal static class BackupOperations
         return new ServerConfirmationResponse(All: named is [], named is [] ? unconfirmed : named);
     }
 
-    private static BackupScheduleResponse ToResponse(BackupPlan plan) => new((int)plan.Every.TotalHours, plan.Kept, plan.Upload?.Host);
+    private static BackupScheduleResponse ToResponse(BackupPlan plan) =>
+        new((int)plan.Every.TotalHours, plan.Kept, plan.Upload?.Host, plan.TelegramChat);
 }

@@ -9,4 +9,7 @@ internal sealed record BackupPlan(byte[] Key, TimeSpan Every, int Kept, Uri? Upl
 {
     /// <summary>Nobody has said for whom.</summary>
     public static BackupPlan None { get; } = new([], TimeSpan.Zero, 0, null);
+
+    /// <summary>The ID of the chat to which the Telegram bot sends a backup at the same interval; <c>null</c> for none.</summary>
+    public string? TelegramChat { get; init; }
 }

@@ -28,7 +28,10 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
             ?? throw root.Error("key", "this is not a valid backup key. Use the one that 'nexaloak backup key' prints.");
         var plan = new BackupPlan(
             key, TimeSpan.FromHours(root.Number("everyHours", 1, MostHours, 24)), root.Number("keep", 1, MostKept, 14),
-            root.Text("upload", "") is { Length: > 0 } ? root.Address("upload", "https://backups.example.com/nexaloak") : null);
+            root.Text("upload", "") is { Length: > 0 } ? root.Address("upload", "https://backups.example.com/nexaloak") : null)
+        {
+            TelegramChat = root.Has("telegram") ? root.Account("telegram") : null,
+        };
         root.Close();
         return plan;
     }

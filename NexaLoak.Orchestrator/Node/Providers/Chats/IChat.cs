@@ -11,6 +11,9 @@ internal interface IChat
     /// <summary>The scopes of each account that may send commands.</summary>
     IReadOnlyDictionary<string, Scopes> People { get; }
 
+    /// <summary>Whether <see cref="TellAsync"/> sends to anybody.</summary>
+    bool HasRecipients => true;
+
     /// <summary>Tells something to those who want to hear of the fleet.</summary>
     /// <param name="text">The text, of any length.</param>
     /// <param name="place">What <see cref="ListenAsync"/> last saved; empty for nothing.</param>

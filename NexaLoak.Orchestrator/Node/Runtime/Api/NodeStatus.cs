@@ -98,6 +98,9 @@ internal sealed record NodeStatus
     /// <summary>Who can connect through inbounds that list their own clients; <c>null</c> for none, or if it is unknown.</summary>
     public IReadOnlyList<string>? AccessNotes { get; init; }
 
+    /// <summary>Which changes have a backup off the servers; <c>null</c> without a backup key, or if this node cannot tell.</summary>
+    public BackupCopyResponse? Backup { get; init; }
+
     /// <summary>Why the node can't go on; <c>null</c> while it works.</summary>
     public string? Failure { get; init; }
 

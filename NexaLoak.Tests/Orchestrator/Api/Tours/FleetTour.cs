@@ -121,6 +121,9 @@ internal sealed class FleetTour : ITour
             },
             new(BackupOperations.Download),
             new(AccessOperations.ListAuditEntries, """{ "securityEvent": true }""") { Contains = "downloadBackup" },
+            new(BackupOperations.GetCopy) { Contains = "\"copiedAt\":null" },
+            new(BackupOperations.RecordCopy, """{ "revision": -1 }""", Invalid),
+            new(BackupOperations.RecordCopy, """{ "revision": 1 }""") { Contains = "\"destination\":\"operator\"" },
             new(BackupOperations.ConfirmServers) { Contains = "\"all\":true" },
             new(BackupOperations.ConfirmServers, Unknown, NotFound),
         ];

@@ -11,6 +11,7 @@ import * as observers from "../servers/observers.js";
 import { inviteServer } from "../servers/page.js";
 import { showLog } from "../servers/server.js";
 import { withServerLinks } from "../servers/state.js";
+import { createBackupKey, downloadBackup } from "../settings/backups.js";
 import { issueCertificate, serve } from "../settings/names.js";
 import { operationNames } from "../settings/operationNames.js";
 import { setCloudflareToken } from "../settings/secrets.js";
@@ -151,6 +152,8 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "deleteSecret": return opens(title => tasks.deleteSecret(title, name));
     case "setSecret": return opens(title => name === "cloudflare" ? setCloudflareToken() : tasks.setSecret(title, name, input.value),
       input.value ? t("I have a copy") : about(t("Replace")));
+    case "createBackupKey": return opens(createBackupKey);
+    case "downloadBackup": return opens(downloadBackup);
     case "startUpgrade": return opens(upgrade.start);
     case "finishUpgrade": return opens(upgrade.finish);
 

@@ -15,11 +15,13 @@ export type Operations = {
   "GET /audit-entries": { scope: "admin"; request: { securityEvent?: boolean; last?: number; limit?: number; cursor?: string };
     response: AuditEntryPage };
   "GET /backup": { scope: "admin"; request: Record<string, never>; response: File };
+  "GET /backup/copy": { scope: "read"; request: Record<string, never>; response: BackupCopy };
+  "PUT /backup/copy": { scope: "admin"; request: { revision: number }; response: BackupCopy };
   "POST /backup/key": { scope: "admin"; request: Record<string, never>; response: BackupKey };
   "GET /backup/schedule": { scope: "admin"; request: Record<string, never>; response: BackupSchedule };
   "PUT /backup/schedule": { scope: "admin"; request: { content: string }; response: BackupSchedule };
   "PATCH /backup/schedule": { scope: "admin"; request: { everyHours?: number | null; keep?: number | null; upload?: string | null;
-    key?: string | null }; response: BackupSchedule };
+    key?: string | null; telegramChat?: string | null }; response: BackupSchedule };
   "GET /bans": { scope: "read"; request: { limit?: number; cursor?: string }; response: BanPage };
   "POST /bans/{name}/clear": { scope: "operate"; request: { name: string }; response: Ban };
   "POST /bans/{name}/confirm": { scope: "operate"; request: { name: string }; response: Ban };
@@ -256,8 +258,10 @@ export type Announcement = { number: number | null; text: string; createdAt: str
 export type AnnouncementPage = { items: ReadonlyArray<Announcement>; total: number; nextCursor: string | null };
 export type AuditEntry = { number: number; occurredAt: string; caller: string; action: string; securityEvent: boolean };
 export type AuditEntryPage = { items: ReadonlyArray<AuditEntry>; total: number; nextCursor: string | null };
+export type BackupCopy = { revision: number; onlyServer: string | null; unsavedSince: string | null; copiedAt: string | null;
+    destination: "operator" | "upload" | "telegram" | null };
 export type BackupKey = { key: string | null };
-export type BackupSchedule = { everyHours: number; keep: number; uploadHost: string | null };
+export type BackupSchedule = { everyHours: number; keep: number; uploadHost: string | null; telegramChat: string | null };
 export type Balance = { limitBytes: number | null; usedBytes: number; leftBytes: number | null; extraBytes: number;
     resetsAt: string | null; expiresAt: string | null; daysLeft: number | null };
 export type Ban = { server: string; address: string; state: "none" | "suspected" | "banned";

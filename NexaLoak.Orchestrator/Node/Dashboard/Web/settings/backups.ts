@@ -1,8 +1,10 @@
+import { call, messageOf } from "../api/client.js";
 import { load } from "../api/resources.js";
 import type { BackupSchedule } from "../api/schema.js";
 import { t } from "../texts/translate.js";
 import type { Child } from "../ui/dom.js";
 import { checkbox, field, numberField, pair } from "../ui/fields.js";
+import { say } from "../ui/notification.js";
 import { ask } from "../ui/task.js";
 import { actions, button, card, facts, hint, loaded, paragraph, save } from "../ui/widgets.js";
 
@@ -18,8 +20,9 @@ const summary = (schedule: BackupSchedule): Child => [
     [t("Hours between backups"), schedule.everyHours],
     [t("Backups to keep"), schedule.keep],
     [t("Uploaded to"), schedule.uploadHost ?? t("none")],
+    [t("Telegram chat"), schedule.telegramChat ?? t("none")],
   ]),
-  actions(button(t("Download a backup…"), download), button(t("Change the schedule…"), () => editSchedule(schedule))),
+  actions(button(t("Download a backup…"), downloadBackup), button(t("Change the schedule…"), () => editSchedule(schedule))),
 ];
 
 export const createBackupKey = () => ask({
@@ -46,7 +49,12 @@ export const createBackupKey = () => ask({
   },
 });
 
-const download = () => ask({
+// The revision is read first, so the file has at least its changes.
+export const downloadBackup = () => call("GET /backup/copy", {}).then(({ revision }) => download(revision), report);
+
+const report = (error: unknown) => say(messageOf(error));
+
+const download = (revision: number) => ask({
   route: "GET /backup",
   scope: "admin",
   title: t("Download a backup"),
@@ -55,11 +63,12 @@ const download = () => ask({
   request: () => ({}),
   done: file => {
     save(file);
+    call("PUT /backup/copy", { revision }).catch(report);
     return t("Downloaded.");
   },
 });
 
-const editSchedule = ({ everyHours, keep, uploadHost }: BackupSchedule) => ask({
+const editSchedule = ({ everyHours, keep, uploadHost, telegramChat }: BackupSchedule) => ask({
   route: "PATCH /backup/schedule",
   scope: "admin",
   title: t("Backups"),
@@ -72,11 +81,20 @@ const editSchedule = ({ everyHours, keep, uploadHost }: BackupSchedule) => ask({
       hint: t("It may contain a password, so it is never shown. A new URL is tested first"),
     }),
     uploadHost && checkbox(t("Stop uploading to {host}", { host: uploadHost }), "stop"),
+    field(t("Telegram chat"), "telegramChat", {
+      value: telegramChat ?? "",
+      placeholder: "123456789",
+      hint: t("The bot of the alerts sends the backups to this account or group"),
+    }),
   ],
   confirm: t("Save"),
   isEditor: true,
   request: values => ({
-    ...values.onlyEdited({ everyHours: values.integer("everyHours"), keep: values.integer("keep") }),
+    ...values.onlyEdited({
+      everyHours: values.integer("everyHours"),
+      keep: values.integer("keep"),
+      telegramChat: values.optional("telegramChat") ?? null,
+    }),
     upload: values.optional("upload") ?? (values.isChecked("stop") ? null : undefined),
   }),
 });

@@ -91,6 +91,7 @@ export const operationNames: Record<string, [action: string] | [topic: string, a
   createBackupKey: [t("Turn on backups")],
   setBackupSchedule: [t("Backups"), t("Change the schedule")],
   updateBackupSchedule: [t("Backups"), t("Change the schedule")],
+  recordBackupCopy: [t("Backups"), t("Saved off the servers")],
   downloadBackup: [t("Download a backup")],
   startUpgrade: [t("Upgrade"), t("Install")],
   finishUpgrade: [t("Upgrade"), t("Finish")],

@@ -192,6 +192,7 @@ export const settings = {
   "Retire": ["Отключить", "کنار گذاشتن", "停用"],
   "Route cost": ["Стоимость маршрута", "هزینهٔ مسیر", "路由开销"],
   "Routes": ["Маршруты", "مسیرها", "路由"],
+  "Saved off the servers": ["Сохранена вне серверов", "بیرون از سرورها ذخیره شد", "已保存到服务器之外"],
   "Scale": ["Изменить размер", "تغییر اندازه", "调整规模"],
   "Secrets": ["Секреты", "اطلاعات محرمانه", "机密信息"],
   "Secrets can be replaced, but are never shown. A backup contains them, encrypted with the backup key.": [
@@ -222,11 +223,17 @@ export const settings = {
   ],
   "Support link": ["Ссылка на поддержку", "لینک پشتیبانی", "客服链接"],
   "Takeover": ["Перехват управления", "در دست گرفتن کنترل", "接管"],
+  "Telegram chat": ["Чат в Telegram", "گفتگوی تلگرام", "Telegram 聊天"],
   "Test": ["Проверить", "آزمایش", "测试"],
   "That person must first open the bot, and press Start": [
     "Сначала этот человек должен открыть бота и нажать Start",
     "آن شخص باید ابتدا ربات را باز کند و Start را بزند",
     "对方须先打开机器人并按 Start",
+  ],
+  "The bot of the alerts sends the backups to this account or group": [
+    "Бот оповещений отправляет копии этому аккаунту или группе",
+    "ربات هشدارها پشتیبان‌ها را به این حساب یا گروه می‌فرستد",
+    "告警机器人会将备份发送到此账号或群组",
   ],
   "The file must have its original name, such as nexaloak_0.2.0_amd64.deb.": [
     "У файла должно быть исходное имя, например nexaloak_0.2.0_amd64.deb.",

@@ -15,7 +15,7 @@ namespace NexaLoak.Orchestrator.Providers.Chats.Telegram;
 /// <param name="logger">Gets group migrations and rejected replies.</param>
 internal sealed partial class TelegramChat(
     TelegramClient client, ImmutableDictionary<string, Scopes> people, IReadOnlyList<long> listeners, TimeProvider time, ILogger logger)
-    : IChat
+    : IChat, IFileChat
 {
     private const int LongestText = 4_096;
     private const int LongestData = 64;
@@ -30,6 +30,9 @@ internal sealed partial class TelegramChat(
 
     /// <inheritdoc/>
     public IReadOnlyDictionary<string, Scopes> People => people;
+
+    /// <inheritdoc/>
+    public bool HasRecipients => listeners.Count > 0;
 
     /// <inheritdoc/>
     public async Task TellAsync(string text, string place, CancellationToken cancellationToken)
@@ -54,6 +57,16 @@ internal sealed partial class TelegramChat(
             {
                 IsPartial = refusals.Count < recipients.Length,
             };
+        }
+    }
+
+    /// <inheritdoc/>
+    public async Task SendFileAsync(string chat, ChatFile file, CancellationToken cancellationToken)
+    {
+        long id = long.Parse(chat, CultureInfo.InvariantCulture);
+        if (await client.SendDocumentAsync(id, file, cancellationToken).ConfigureAwait(false) is { Refusal: { } refusal })
+        {
+            throw new ChatException($"Telegram: chat {chat} rejected the file ({refusal}). Send the bot a message from that chat first.");
         }
     }
 

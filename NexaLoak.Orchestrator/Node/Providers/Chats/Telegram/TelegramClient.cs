@@ -9,7 +9,7 @@ using static System.FormattableString;
 namespace NexaLoak.Orchestrator.Providers.Chats.Telegram;
 
 /// <summary>
-/// The three Bot API methods that the bot needs. Every failure is a <see cref="ChatException"/>. It has no inner exception,
+/// The Bot API methods that the bot needs. Every failure is a <see cref="ChatException"/>. It has no inner exception,
 /// because the token is part of each URL and an error page may repeat it. Thread-safe.
 /// </summary>
 /// <param name="api">The API server. Its path is ignored.</param>
@@ -22,6 +22,7 @@ internal sealed class TelegramClient(Uri api, string token, HttpClient http, Tim
     private const int MaxAttempts = 3;
     private const int DefaultRetryAfterSeconds = 5;
     private const int MaxRetryAfterSeconds = 86_400;
+    private const long MaxFileBytes = 50_000_000;
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(1);
 
     private long _pausedUntil = time.GetTimestamp();
@@ -61,17 +62,49 @@ internal sealed class TelegramClient(Uri api, string token, HttpClient http, Tim
             request["reply_markup"] = new JsonObject { ["inline_keyboard"] = new JsonArray(row) };
         }
 
-        (HttpStatusCode status, TelegramResponse response) = await CallAsync("sendMessage", request, cancellationToken)
-            .ConfigureAwait(false);
-        if (response is { Ok: false, Parameters.MigrateToChatId: { } supergroup })
+        return await DeliverAsync("sendMessage", chat, ToChat, cancellationToken).ConfigureAwait(false);
+
+        HttpContent ToChat(long id)
         {
-            request["chat_id"] = chat = supergroup;
-            (status, response) = await CallAsync("sendMessage", request, cancellationToken).ConfigureAwait(false);
+            request["chat_id"] = id;
+            return ToContent(request);
+        }
+    }
+
+    /// <summary>Sends a file without a notification sound. Follows a group that has become a supergroup.</summary>
+    public Task<TelegramDelivery> SendDocumentAsync(long chat, ChatFile file, CancellationToken cancellationToken)
+    {
+        if (file.Blocks.Sum(block => (long)block.Length) > MaxFileBytes)
+        {
+            throw new ChatException(
+                Invariant($"Telegram: bots can send at most {MaxFileBytes / 1_000_000} MB. Use an upload URL instead.")
+            );
         }
 
-        return response.Ok || status is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden
-            ? new TelegramDelivery(chat, response.Ok ? null : Redact(response.Description ?? "no reason given"))
-            : throw Refusal(status, response);
+        using var joined = new MemoryStream();
+        foreach (byte[] block in file.Blocks)
+        {
+            joined.Write(block);
+        }
+
+        ReadOnlyMemory<byte> bytes = joined.GetBuffer().AsMemory(0, (int)joined.Length);
+        return DeliverAsync("sendDocument", chat, ToChat, cancellationToken);
+
+        // RFC 7578 quotes the names, which .NET does not do by itself.
+        HttpContent ToChat(long id) =>
+            new MultipartFormDataContent
+            {
+                { new StringContent(Invariant($"{id}")), "\"chat_id\"" },
+                { new StringContent(file.Caption), "\"caption\"" },
+                { new StringContent("true"), "\"disable_notification\"" },
+                new ReadOnlyMemoryContent(bytes)
+                {
+                    Headers =
+                    {
+                        ContentDisposition = new("form-data") { Name = "\"document\"", FileName = $"\"{file.Name}\"" },
+                    },
+                },
+            };
     }
 
     /// <summary>Stops the progress indicator of a pressed button. Telegram answers 400 once it has stopped by itself.</summary>
@@ -86,7 +119,36 @@ internal sealed class TelegramClient(Uri api, string token, HttpClient http, Tim
         }
     }
 
-    private async Task<(HttpStatusCode, TelegramResponse)> CallAsync(string method, JsonObject request, CancellationToken cancellationToken)
+    private static StringContent ToContent(JsonObject request) => new(request.ToJsonString(), new MediaTypeHeaderValue("application/json"));
+
+    private async Task<TelegramDelivery> DeliverAsync(
+        string method,
+        long chat,
+        Func<long, HttpContent> toChat,
+        CancellationToken cancellationToken
+    )
+    {
+        (HttpStatusCode status, TelegramResponse response) = await CallAsync(method, () => toChat(chat), cancellationToken)
+            .ConfigureAwait(false);
+        if (response is { Ok: false, Parameters.MigrateToChatId: { } supergroup })
+        {
+            chat = supergroup;
+            (status, response) = await CallAsync(method, () => toChat(chat), cancellationToken).ConfigureAwait(false);
+        }
+
+        return response.Ok || status is HttpStatusCode.BadRequest or HttpStatusCode.Forbidden
+            ? new TelegramDelivery(chat, response.Ok ? null : Redact(response.Description ?? "no reason given"))
+            : throw Refusal(status, response);
+    }
+
+    private Task<(HttpStatusCode, TelegramResponse)> CallAsync(string method, JsonObject request, CancellationToken cancellationToken) =>
+        CallAsync(method, () => ToContent(request), cancellationToken);
+
+    private async Task<(HttpStatusCode, TelegramResponse)> CallAsync(
+        string method,
+        Func<HttpContent> request,
+        CancellationToken cancellationToken
+    )
     {
         for (int attempt = 1; ; attempt++)
         {
@@ -115,12 +177,12 @@ internal sealed class TelegramClient(Uri api, string token, HttpClient http, Tim
 
     private async Task<(HttpStatusCode, TelegramResponse)> ExchangeAsync(
         string method,
-        JsonObject request,
+        Func<HttpContent> request,
         CancellationToken cancellationToken
     )
     {
         string escaped = string.Join(':', token.Split(':').Select(Uri.EscapeDataString));
-        using var content = new StringContent(request.ToJsonString(), new MediaTypeHeaderValue("application/json"));
+        using HttpContent content = request();
         HttpStatusCode status = default;
         try
         {
