@@ -13,9 +13,6 @@ namespace NexaLoak.Orchestrator.Up;
 /// <summary>Runs the stages that follow the checks. Each does only what the servers' state shows to be left.</summary>
 internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpProgress progress)
 {
-    /// <summary>Whether this machine has a node. Unlike the configuration, the runtime directory is visible without root.</summary>
-    public static bool IsOnServer => Directory.Exists(PackageLayout.RuntimeDirectory);
-
     /// <exception cref="OperatorException">A stage failed. The same command continues from there.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -31,14 +28,24 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             await new JoinStage(plan, connections, voter, progress).RunAsync(cancellationToken);
             FleetProfile profile = await SaveProfileAsync(plan.Servers, status, cancellationToken);
             (FirstUser? user, status) = await new VerifyStage(plan, voter, progress).RunAsync(cancellationToken);
-            if (user?.Subscription is { } subscription)
+            string[] names = [.. profile.Servers.Where(server => server.LearnedFrom is null).Select(server => server.Name)];
+            bool waitsForVotes = VoterStage.HasWork(status, names);
+            if (waitsForVotes)
+            {
+                PrintAccess(user);
+            }
+            else if (user?.Subscription is { } subscription)
             {
                 progress.Detail($"the subscription of {user.Name} is {subscription.AbsoluteUri}");
             }
 
-            string[] names = [.. profile.Servers.Select(server => server.Name)];
             string[] members = await new VoterStage(plan.Directory, progress).RunAsync(status, names, cancellationToken);
             status = await FleetRoles.WaitAsync(voter, members, cancellationToken);
+            if (profile.Servers.FirstOrDefault(server => server.Name == status.Node) is { } source)
+            {
+                (profile with { Servers = await LearnedVoters.UpdateAsync(profile.Servers, source, status, cancellationToken) }).Save();
+            }
+
             string recovery = await new BackupStage(plan, voter, progress).RunAsync(cancellationToken);
             if (plan.Panel is not null)
             {
@@ -48,7 +55,10 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             progress.Line($"Done. {FleetRoles.Describe(status.Servers!)}");
             PrintNextSteps(recovery, status);
             await ObserverOffer.RunAsync(plan.Request, status, voter, progress, cancellationToken);
-            PrintAccess(user);
+            if (!waitsForVotes)
+            {
+                PrintAccess(user);
+            }
         }
         catch (OperatorException error)
         {
@@ -141,7 +151,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         }
 
         progress.Line(recovery);
-        if (IsOnServer)
+        if (BackupDownload.IsOnServer)
         {
             progress.Line("This server holds the key of the fleet's CA and the backup key, so a seizure exposes both.");
             if (

@@ -86,6 +86,7 @@ internal sealed class UpFleet(World world, Server workstation, Server[] servers)
 
         world.Report($"a client is served {elapsed.TotalSeconds:0} s after 'nexaloak up' started");
         Assert.That(printed, Does.Contain("█").And.Contain("nexaloak dashboard").And.Not.Contain("This server holds"));
+        Assert.That(printed, Does.Match("(?s)█.*voters: admitting"), "the QR code comes before the wait for votes");
         AssertEngine(printed, isXray: Xray is not null);
         Assert.That(client.UsesReality, Is.EqualTo(Xray is not null));
         return (elapsed, subscription);

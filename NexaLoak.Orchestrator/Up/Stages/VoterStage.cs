@@ -26,13 +26,19 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
                 .Take(FaultTolerant + Spares.DefaultCount - servers.Count(MayVote)),
         ];
 
+    /// <summary>Whether a candidate serves, and has no copy of the state yet.</summary>
+    public static bool HasWork(NodeStatus status, IReadOnlyCollection<string> candidates) =>
+        status.Servers!.Any(server =>
+            candidates.Contains(server.Id) && server is { State: "healthy", Role: not ("leader" or "voter" or "standby") }
+        );
+
     /// <summary>Returns the names of the voters and of the standby.</summary>
     public async Task<string[]> RunAsync(NodeStatus status, IReadOnlyCollection<string> candidates, CancellationToken cancellationToken)
     {
         ServerStatus voter = status.Servers!.First(server => server.Id == status.Node);
         string[] serving = [.. status.Servers!.Where(server => server.State == "healthy").Select(server => server.Id)];
         string[] voters = [.. status.Servers!.Where(server => server.Role is "leader" or "voter" or "standby").Select(server => server.Id)];
-        if (!candidates.Except(voters).Intersect(serving).Any())
+        if (!HasWork(status, candidates))
         {
             progress.Begin("voters", "no server is left to admit");
             return voters;
@@ -40,7 +46,9 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
 
         progress.Begin(
             "voters",
-            voters.Length < FaultTolerant ? "admitting servers, which takes about a minute; the VPN works already" : "checking the spares"
+            voters.Length < FaultTolerant
+                ? "admitting servers, which takes about a minute; the VPN works already, but let this command finish"
+                : "checking the spares"
         );
         var fleetPort = IPEndPoint.Parse(voter.FleetAddress ?? $"{voter.Address}:{FleetPorts.Fleet}");
         using var admitter = new Admitter(directory.LoadAuthority(), fleetPort);
