@@ -72,16 +72,16 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             obstacles.Add($"All servers share the fleet's name, and so its VPN port, {fleetPort}. Leave out --vpn-port.");
         }
 
+        OperatorDocument? config = voter is { Status.Vpn.Document: not null, Connection: var holder }
+            ? await holder.ReadConfigAsync(cancellationToken)
+            : null;
         bool isFounded = directory.IsFounded || domain?.HasRecordOf(identity?.Cluster) == true;
         var fleet = new KnownFleet(directory.Location, identity, isFounded, voter?.Status)
         {
             Profile = known,
             VpnPort = fleetPort ?? panel?.Content?.Conversion.VpnPort ?? request.VpnPort ?? identity?.VpnPort ?? FleetPorts.Vpn,
             PanelServer = panel?.Server,
-            ConfigPorts =
-                voter is { Status.Vpn.Document: not null, Connection: var holder } && fleetPort is { } vpnPort
-                    ? await ReadPortsAsync(holder, vpnPort, cancellationToken)
-                    : [],
+            ConfigPorts = config is not null && fleetPort is { } vpnPort ? [.. PublicPorts.Of(config, vpnPort, address: "").Distinct()] : [],
             GetsReserves = backup is null && panel is null && voter?.Status.Vpn?.Document is null && request.Preset != "tls",
             UsedNames =
             [
@@ -103,6 +103,12 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             obstacles.Try(() => domain?.RequireUnused(identity?.Cluster, facts.SelectMany(server => server.AllAddresses)));
         }
 
+        string[] joining = [.. servers.Where(server => server is { IsNew: true, Founds: false }).Select(server => server.Name)];
+        if (config is not null && SharedTunnels.WarnOf(config, joining) is { } warning)
+        {
+            progress.Detail(warning);
+        }
+
         if (request.Engine is { } engine)
         {
             obstacles.Try(() => RequireEngine(engine, servers));
@@ -122,6 +128,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             ),
             Panel = panel,
             ConfigPorts = fleet.ConfigPorts,
+            HasCheckedConfig = config is not null,
             NeedsCertificate =
                 voter is { Status.Picture.Fresh: true, Connection: var connection }
                     ? (await connection.AskJsonAsync(["certificate"], cancellationToken))["expiresAt"] is null
@@ -169,12 +176,6 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         }
 
         return await server.InspectAsync(target.IsLocal || request.Targets.Count == 1 ? request.Address : null, cancellationToken);
-    }
-
-    private static async Task<PortRange[]> ReadPortsAsync(ServerConnection voter, int vpnPort, CancellationToken cancellationToken)
-    {
-        string template = await voter.AskAsync(["vpn", "show", "--operator"], cancellationToken);
-        return [.. PublicPorts.Of(OperatorDocument.Parse(template, "the fleet's VPN config"), vpnPort, address: "").Distinct()];
     }
 
     // A running fleet knows its names. Until then, the founder's files have the only one.

@@ -49,6 +49,9 @@ internal sealed record UpPlan
     /// <summary>The public ports of a running fleet's VPN config.</summary>
     public IReadOnlyList<PortRange> ConfigPorts { get; init; } = [];
 
+    /// <summary>Whether the checks have read the fleet's VPN config. A panel's or a backup's is installed after them.</summary>
+    public bool HasCheckedConfig { get; init; }
+
     /// <summary>The servers that have no node yet.</summary>
     public IEnumerable<PlannedServer> NewServers => Servers.Where(server => server.IsNew);
 

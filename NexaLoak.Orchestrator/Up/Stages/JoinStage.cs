@@ -14,6 +14,15 @@ internal sealed class JoinStage(UpPlan plan, FleetConnections connections, Serve
         PlannedServer[] joining = [.. plan.NewServers.Where(server => !server.Founds)];
         string names = string.Join(", ", joining.Select(server => server.Name));
         progress.Begin("join", joining.Length > 0 ? $"adding {names} to the fleet" : "no server is left to join");
+        if (
+            joining.Length > 0
+            && !plan.HasCheckedConfig
+            && SharedTunnels.WarnOf(await voter.ReadConfigAsync(cancellationToken), [.. joining.Select(server => server.Name)]) is { } warning
+        )
+        {
+            progress.Detail(warning);
+        }
+
         foreach (PlannedServer[] batch in joining.Chunk(MaxAtOnce))
         {
             await Task.WhenAll(batch.Select(server => JoinAsync(server, cancellationToken)));
