@@ -3,6 +3,9 @@ namespace NexaLoak.Orchestrator.Up.Preflight;
 /// <summary>Collects what prevents a run, so that the operator hears of all of it at once.</summary>
 internal sealed class Obstacles
 {
+    /// <summary>Begins a line that belongs to the remedy of the problem before it.</summary>
+    public const string Step = "step ";
+
     private readonly List<OperatorException> _found = [];
 
     public void Add(string obstacle) => _found.Add(new OperatorException(obstacle));
@@ -41,9 +44,9 @@ internal sealed class Obstacles
         string[] lines = [.. _found.SelectMany(error => error.Message.Split('\n')).Distinct().Select(UpProgress.Printable)];
         if (lines.Length > 0)
         {
-            string text = lines is [var only]
-                ? only
-                : $"{lines.Length} problems were found, and nothing was changed:\n  - {string.Join("\n  - ", lines)}";
+            int count = lines.Count(line => !line.StartsWith(Step, StringComparison.Ordinal));
+            string list = string.Join("\n  - ", lines);
+            string text = count == 1 ? list : $"{count} problems were found, and nothing was changed:\n  - {list}";
             throw new OperatorException(text, _found[0]) { Error = _found[0].Error };
         }
     }

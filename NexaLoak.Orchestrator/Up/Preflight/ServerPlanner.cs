@@ -7,21 +7,24 @@ namespace NexaLoak.Orchestrator.Up.Preflight;
 /// <summary>Decides from the servers' state which one founds the fleet, which ones join, and by which names. A pure function.</summary>
 internal static class ServerPlanner
 {
-    // The steps are a list, which the error prints one on a line.
     private const string WithoutRecoveryFile =
-        "If both are lost, these steps keep all users and their links:"
-        + "\n  - here, create a key: nexaloak backup key backup.key"
-        + "\n  - on a voter, set the public key that it prints: nexaloak backup schedule --public-key PUBLIC_KEY"
-        + "\n  - there, save a backup, and copy it to this machine: nexaloak backup save fleet.backup"
-        + "\n  - here, check that it has your users: nexaloak backup inspect fleet.backup --key backup.key"
-        + $"\n  - only then, archive and empty each voter: {PackageLayout.ResetCommand}"
-        + "\n  - here, restore it on the same or other servers: nexaloak up SERVER... --restore fleet.backup --recovery-file backup.key";
+        " If both are lost, these steps keep all users and their links:"
+        + $"\n{Obstacles.Step}1, create a key here: nexaloak backup key backup.key"
+        + $"\n{Obstacles.Step}2, set the printed key on a voter: nexaloak backup schedule --public-key PUBLIC_KEY"
+        + $"\n{Obstacles.Step}3, save a backup there, and copy it to this machine: nexaloak backup save fleet.backup"
+        + $"\n{Obstacles.Step}4, check here that it has your users: nexaloak backup inspect fleet.backup --key backup.key"
+        + $"\n{Obstacles.Step}5, only then archive and empty each voter: {PackageLayout.ResetCommand}"
+        + $"\n{Obstacles.Step}6, restore it from here: nexaloak up SERVER... --restore fleet.backup --recovery-file backup.key";
 
     /// <summary>One entry for each server, in the same order.</summary>
     /// <exception cref="OperatorException">A server can't be used.</exception>
     public static IReadOnlyList<PlannedServer> Plan(IReadOnlyList<ServerFacts> servers, KnownFleet fleet)
     {
-        Refuse([.. servers.Select(server => ProblemOf(server, fleet)), ServerRequirements.ClockProblemOf(servers)]);
+        ServerFacts? foreign = servers.LastOrDefault(server => !server.Has("busy") && IsForeign(server.Node, fleet));
+        IEnumerable<string?> problems = servers.Select(server =>
+            ReferenceEquals(server, foreign) ? ProblemOf(server, fleet) + WithoutRecoveryFile : ProblemOf(server, fleet)
+        );
+        Refuse([.. problems, ServerRequirements.ClockProblemOf(servers)]);
         IPAddress[] addresses = [.. servers.Select(server => server.Node is null ? PublicAddress.Of(server) : Locate(server).Wanted)];
         Refuse(servers.Select((_, index) => Repetition(servers, addresses, index)));
 
@@ -82,15 +85,16 @@ internal static class ServerPlanner
             _ when server.Has("busy") =>
                 $"Another 'nexaloak up' has been at work on {server.Host} for 15 minutes. Check there whether apt hangs.",
             null => ServerRequirements.ProblemsOf(server, fleet),
-            var node when node.Cluster != fleet.Identity?.Cluster =>
+            var node when IsForeign(node, fleet) =>
                 $"{server.Host} is already the node {node.Name} of the fleet {node.Cluster} for {node.Domain}, whose CA is not in "
-                    + $"{fleet.Directory}. To extend that fleet, name its directory with --out, or add --recovery-file. "
-                    + WithoutRecoveryFile,
+                    + $"{fleet.Directory}. To extend that fleet, name its directory with --out, or add --recovery-file.",
             var node when fleet.Status is { Picture.Fresh: true, Servers: not null } status && !Lists(status, node) =>
                 $"{server.Host} was removed from the fleet, and still has the files of {node.Name}. "
                     + $"Leave it out, or run '{PackageLayout.ResetCommand}' there to let it join again. {PackageLayout.ResetNote}",
             _ => null,
         };
+
+    private static bool IsForeign(NodeSummary? node, KnownFleet fleet) => node is not null && node.Cluster != fleet.Identity?.Cluster;
 
     private static bool Lists(NodeStatus status, NodeSummary node) =>
         status.Servers!.Any(member => member.Id == node.Name)

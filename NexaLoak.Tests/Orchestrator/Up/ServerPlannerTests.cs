@@ -126,6 +126,19 @@ public sealed class ServerPlannerTests
     }
 
     [Test]
+    public void The_steps_that_save_a_fleet_are_printed_once_and_are_not_counted_as_problems()
+    {
+        var obstacles = new Obstacles();
+        obstacles.Try(() => ServerPlanner.Plan([Member(1), Member(2)], NoFleet));
+
+        string[] lines = Assert.Throws<OperatorException>(obstacles.RequireNone)!.Message.Split("\n  - ");
+
+        Assert.That(lines[0], Does.StartWith("2 problems"));
+        Assert.That(lines[2], Does.EndWith("keep all users and their links:"));
+        Assert.That(lines[3..].Select(line => line.Split(',')[0]), Is.EqualTo(Enumerable.Range(1, 6).Select(step => $"step {step}")));
+    }
+
+    [Test]
     public void The_port_of_the_reserves_must_be_free_only_if_the_fleet_gets_them([Values("listener", "udp-listener")] string kind)
     {
         ServerFacts server = Empty(1, $"{kind} 2087 cpsrvd");
