@@ -81,7 +81,8 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             Profile = known,
             VpnPort = fleetPort ?? panel?.Content?.Conversion.VpnPort ?? request.VpnPort ?? identity?.VpnPort ?? FleetPorts.Vpn,
             PanelServer = panel?.Server,
-            ConfigPorts = config is not null && fleetPort is { } vpnPort ? [.. PublicPorts.Of(config, vpnPort, address: "").Distinct()] : [],
+            ConfigPorts =
+                config is not null && fleetPort is { } vpnPort ? [.. PublicPorts.Of(config, vpnPort, address: "").Distinct()] : [],
             GetsReserves = backup is null && panel is null && voter?.Status.Vpn?.Document is null && request.Preset != "tls",
             UsedNames =
             [

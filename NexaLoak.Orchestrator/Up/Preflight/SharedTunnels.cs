@@ -10,7 +10,10 @@ internal static class SharedTunnels
     /// <summary>The warning for servers that are about to join; <c>null</c> if there is none.</summary>
     public static string? WarnOf(OperatorDocument config, IReadOnlyList<string> joining)
     {
-        string[] tags = [.. config.ToJson().Objects("outbounds").Where(IsShared).Select(outbound => $"{outbound["tag"] ?? "without a tag"}")];
+        string[] tags =
+        [
+            .. config.ToJson().Objects("outbounds").Where(IsShared).Select(outbound => $"{outbound["tag"] ?? "without a tag"}"),
+        ];
         return tags.Length == 0 || joining.Count == 0
             ? null
             : $"Warning: {Words.List(joining)} will share the WireGuard key of the outbound {Words.List(tags)} with the other servers. "

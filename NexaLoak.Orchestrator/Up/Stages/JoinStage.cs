@@ -17,7 +17,8 @@ internal sealed class JoinStage(UpPlan plan, FleetConnections connections, Serve
         if (
             joining.Length > 0
             && !plan.HasCheckedConfig
-            && SharedTunnels.WarnOf(await voter.ReadConfigAsync(cancellationToken), [.. joining.Select(server => server.Name)]) is { } warning
+            && SharedTunnels.WarnOf(await voter.ReadConfigAsync(cancellationToken), [.. joining.Select(server => server.Name)])
+                is { } warning
         )
         {
             progress.Detail(warning);

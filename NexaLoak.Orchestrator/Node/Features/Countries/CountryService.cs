@@ -61,8 +61,7 @@ internal sealed class CountryService(FleetRequests requests, FleetUpdates update
 
     // The fleet's token may reach no other zone.
     private string ParseName(string text) =>
-        DomainName.TryParse(text, out string name)
-        && Parents.Any(parent => DomainName.IsWithin(name, parent))
+        DomainName.TryParse(text, out string name) && Parents.Any(parent => DomainName.IsWithin(name, parent))
             ? name
             : throw OperatorException.Invalid(
                 $"{FleetRules.ToText(text)} is not a valid name "

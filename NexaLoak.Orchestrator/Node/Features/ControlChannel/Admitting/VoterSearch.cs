@@ -39,7 +39,8 @@ internal static class VoterSearch
         }
 
         string[] names = mainName is null ? [] : [mainName];
-        var place = new MeetingPlace(Path.Combine(directory, "ca.crt"), Text(section, "zone").Trim(), EndPoint(section, "resolver"), () => names);
+        string zone = Text(section, "zone").Trim();
+        var place = new MeetingPlace(Path.Combine(directory, "ca.crt"), zone, EndPoint(section, "resolver"), () => names);
         IReadOnlyList<KnownVoter> published = await place.FindAsync(cancellationToken);
         foreach (IPEndPoint voter in published.Select(voter => voter.Place).Except(configured))
         {

@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 
-/// <summary>The fleet's names on an exit node's disk, so that it finds the <see cref="MeetingPlace"/> after a start without voters.</summary>
+/// <summary>The fleet's names on an exit node's disk, by which it finds the <see cref="MeetingPlace"/> after a restart.</summary>
 internal sealed class SavedNames
 {
     private readonly string _file;
