@@ -34,4 +34,29 @@ public sealed class SheetDryRunTests
         Assert.That(lines[2], Does.StartWith("carla: skipped. Reason:"));
         Assert.That(fleet.State.Users.Users, Is.Empty);
     }
+
+    [Test]
+    public async Task A_row_decides_whether_the_time_of_its_plan_is_prepaid()
+    {
+        const string Table = """
+            name,plan,status,onHold
+            anna,month,on_hold,
+            ben,month,,yes
+            carla,gift,,
+            dan,gift,,no
+            eva,month,,
+            """;
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        await fleet.Connect().V2Async("POST", "plans", """{ "name": "month", "days": 30 }""");
+        await fleet.Connect().V2Async("POST", "plans", """{ "name": "gift", "days": 30, "onHold": true }""");
+
+        ApiReply reply = await fleet.Connect().SendAsync("POST", "api/v2/user-imports?dryRun=true", PanelSamples.Utf8(Table));
+
+        var import = TransferOperations.Import.ReadResponse(reply.Body);
+        Assert.That(import.Complete, Is.True, reply.Body);
+        Assert.That(
+            import.Users.Select(user => $"{user.Read!.HoldSeconds / TimeSpan.SecondsPerDay} {user.Read.ExpiresAt is not null}"),
+            Is.EqualTo(["30 False", "30 False", "30 False", " True", " True"])
+        );
+    }
 }

@@ -19,6 +19,9 @@ internal sealed record SheetRow(bool HasTerm, bool HasUuid = false)
     /// <summary>The import's settings that a row with a plan leaves empty.</summary>
     public IReadOnlyList<string> Unstated { get; init; } = [];
 
+    /// <summary>Whether the plan's time starts with the first use; <c>null</c> if the row leaves that to the plan.</summary>
+    public bool? IsOnHold { get; init; }
+
     /// <summary>Gives a row's user what its plan has for the empty settings, and returns how the row then states the user.</summary>
     public SheetRow TakePlan(PanelUser user, FleetData fleet)
     {
@@ -32,6 +35,8 @@ internal sealed record SheetRow(bool HasTerm, bool HasUuid = false)
             return this with { Unstated = [] };
         }
 
+        user.Lose(IsOnHold is true && plan.TermMs == 0, $"the hold, because the plan {plan.Name} has no duration");
+        plan = plan with { IsOnHold = IsOnHold ?? plan.IsOnHold };
         UserRecord sold = plan.ApplyTo(FleetUser.From(new UserRecord()), row.AddedUnixMs).ToRecord();
         foreach (string setting in PlanSettings.Intersect(Unstated))
         {

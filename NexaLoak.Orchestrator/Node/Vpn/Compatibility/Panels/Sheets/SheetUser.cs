@@ -55,6 +55,7 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
             : Guid.TryParse(Text("uuid"), out Guid given) ? given
             : throw Unreadable("uuid", "is not a UUID.");
         user.Credentials.Add("vless", id.ToString());
+        ReadPlan(user);
         ReadTimes(user);
         user.Row = user.Row! with { HasUuid = !isGenerated };
         (record.QuotaBytes, record.UsedBytes) = (Bytes("quota"), Bytes("used"));
@@ -73,7 +74,7 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
             EndPeriodAt(record, next);
         }
 
-        ReadPlan(user);
+        AddUnstated(user);
         user.Lose(!columns.ContainsKey("used") && !IsUnset("leftbytes"), "the data that is left: add a column 'used'");
         user.Lose(!columns.ContainsKey("reset") && !IsUnset("nextresetat"), "the reset schedule: add a column 'reset'");
         record.IsOff = IsOff(record);
@@ -113,14 +114,17 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
                 (
                     TypedDuration.Read(values.Amount(Cell("termdays"), "d")) ?? throw Unreadable("termdays", TypedDuration.Problem)
                 ).TotalMilliseconds;
+    }
 
-        // In an export, which has that column, an empty cell means that there is no limit.
-        if (user.Record.Plan.Length > 0 && !columns.ContainsKey("termdays"))
+    // In an export, which has that column, an empty cell means that there is no limit.
+    private bool TakesPlan(UserRecord record) => record.Plan.Length > 0 && !columns.ContainsKey("termdays");
+
+    private void AddUnstated(PanelUser user)
+    {
+        if (TakesPlan(user.Record))
         {
-            user.Row = user.Row! with
-            {
-                Unstated = [.. Settings.Where(one => one.Fields.All(field => Cell(field).Length == 0)).Select(one => one.Setting)],
-            };
+            IEnumerable<string> empty = Settings.Where(one => one.Fields.All(field => Cell(field).Length == 0)).Select(one => one.Setting);
+            user.Row = user.Row! with { Unstated = [.. user.Row.Unstated.Union(empty)] };
         }
     }
 
@@ -173,7 +177,14 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
             throw Unreadable("onhold", "is a time on hold, but the user has an expiry too. Remove one.");
         }
 
-        if (hold is null && HoldMark(isInExpiry: heldFor is not null) is { } field)
+        string? mark = hold is null ? HoldMark(isInExpiry: heldFor is not null) : null;
+        if (hold is null && Cell("expires").Length == 0 && TakesPlan(record))
+        {
+            user.Row = new SheetRow(HasTerm: false) { Unstated = ["expiry"], IsOnHold = mark is null ? HoldAnswer() : true };
+            return;
+        }
+
+        if (mark is { } field)
         {
             // A table without these columns may only update other settings.
             bool hasTimes = columns.Keys.Any(known => known is "expires" or "onhold" or "holdseconds");
