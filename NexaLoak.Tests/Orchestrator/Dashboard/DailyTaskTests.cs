@@ -102,8 +102,7 @@ public sealed class DailyTaskTests
             await _page.ListsAsync("1 کاربر", Customer);
             await _page.TapAsync(Customer);
             await _page.TapAsync("تمدید");
-            await _page.TapAsync("30 روز");
-            await _page.AnswerAsync("تمدید");
+            await _page.AnswerAsync("تمدید برای 30 روز");
             await ConfirmAsync("غیرفعال کردن", "غیرفعال کردن");
             await _page.WaitAsync("document.querySelector('h1').innerText.includes('غیرفعال')");
             await _page.ShowsAsync("2090-01-31 (12 بهمن 1468)");
@@ -326,35 +325,47 @@ public sealed class DailyTaskTests
         await _page.ShowsAsync("0 B of 50 GB");
         Assert.That(await FieldAsync(Name, "maxDevices"), Is.EqualTo("5"), "the concurrent change");
 
-        await _page.TapAsync("Extend");
+        await _page.TapAsync("Add days or data");
         await _page.TypeAsync("Time to add", "30 days");
         await _page.InspectAsync("extend");
-        await _page.AnswerAsync("Extend", times: 2);
-        await _page.TapAsync("Extend");
+        await _page.TapAsync("Preview");
+        await _page.AnswerAsync("Add", times: 2);
+        await _page.TapAsync("Add days or data");
         await _page.TypeAsync("Data to add", "10");
+        await _page.TapAsync("Preview");
+        await _page.ShowsAsync("0 B of 60 GB");
         await _page.HoldNextResponseAsync();
-        await _page.TapAsync("Extend");
+        await _page.TapAsync("Add");
         await _page.WaitAsync("window.held");
         await _browser.EvaluateAsync("held.lose()");
         await _page.ShowsAsync("The server did not answer");
-        await _page.TypeAsync("Data to add", "20");
-        await _page.TapAsync("Extend");
+        await RetypeAsync("20");
+        await _page.TapAsync("Add");
         await _page.ShowsAsync("An earlier attempt in this dialog was applied.");
-        await _page.TypeAsync("Data to add", "10");
-        await _page.AnswerAsync("Extend");
+        await RetypeAsync("10");
+        await _page.AnswerAsync("Add");
         await _page.ShowsAsync("2090-01-31");
         Assert.That(await FieldAsync(Name, "expiresAt"), Does.StartWith("2090-02-01T00:00:00"));
-        Assert.That(await FieldAsync(Name, "quotaBytes"), Is.EqualTo($"{60 * Gigabyte}"));
+        Assert.That(await FieldAsync(Name, "quotaBytes"), Is.EqualTo($"{50 * Gigabyte}"));
+        Assert.That(await FieldAsync(Name, "topUpBytes"), Is.EqualTo($"{10 * Gigabyte}"));
 
         await _page.TapAsync("Renew");
         await _page.TapAsync("Other terms");
+        await _page.TapAsync("30 days");
         await _page.TapAsync("Preview");
-        await _page.ShowsAsync("0 B of 120 GB");
+        await _page.ShowsAsync("0 B of 110 GB");
         await _page.InspectAsync("renew");
         await _page.AnswerAsync("Renew", times: 2);
         Assert.That(await FieldAsync(Name, "expiresAt"), Does.StartWith("2090-03-03T00:00:00"));
         Assert.That(await FieldAsync(Name, "topUpBytes"), Is.EqualTo($"{60 * Gigabyte}"));
         await _page.GoAsync("users");
+
+        async Task RetypeAsync(string data)
+        {
+            await _page.TapAsync("Back");
+            await _page.TypeAsync("Data to add", data);
+            await _page.TapAsync("Preview");
+        }
     }
 
     private async Task DisableResetAndReplaceLinksAsync()
@@ -423,10 +434,11 @@ public sealed class DailyTaskTests
         await _page.TapAsync("Change all 4,900");
         await _page.TypeAsync("Time to add", "3d");
         await _page.TapAsync("Preview");
-        await _page.ShowsAsync("Extend: 4,899 users");
+        await _page.ShowsAsync("Add days or data: 4,899 users");
+        await _page.ShowsAsync("will then be as follows");
         await _page.InspectAsync("bulk");
         Assert.That(await ExpiryAsync(), Is.EqualTo(before));
-        await _page.AnswerAsync("Extend: 4,899 users", times: 2);
+        await _page.AnswerAsync("Add days or data: 4,899 users", times: 2);
         Assert.That(await ExpiryAsync(), Is.EqualTo(before.AddDays(3)));
         Assert.That(await FieldAsync("Anna", "expiresAt"), Is.Empty);
 

@@ -50,14 +50,14 @@ internal sealed class DashboardDriver(Browser browser, int width)
         await WaitAsync($"document.documentElement.lang === '{language}' && document.querySelector('nav')");
     }
 
-    /// <summary>Taps the control whose text or label starts as given, optionally within the card that has this ID.</summary>
-    public Task TapAsync(string text, int times = 1, string? card = null) =>
-        TapElementAsync(
-            $"[...{(card is null ? Front : $"document.getElementById('{card}')")}"
-                + "?.querySelectorAll('button:enabled, a, summary, label.check, input') ?? []]"
-                + $".find(one => one.checkVisibility() && (one.ariaLabel ?? one.innerText){Plain}.startsWith({Quote(text)}))",
-            times
-        );
+    /// <summary>The expression for the control whose text or label starts as given, optionally within the card that has this ID.</summary>
+    public static string Control(string text, string? card = null) =>
+        $"[...{(card is null ? Front : $"document.getElementById('{card}')")}"
+        + "?.querySelectorAll('button:enabled, a, summary, label.check, input') ?? []]"
+        + $".find(one => one.checkVisibility() && (one.ariaLabel ?? one.innerText){Plain}.startsWith({Quote(text)}))";
+
+    /// <summary>Taps a <see cref="Control"/>.</summary>
+    public Task TapAsync(string text, int times = 1, string? card = null) => TapElementAsync(Control(text, card), times);
 
     /// <summary>Taps a dialog's button, and waits until the dialog has closed.</summary>
     public async Task AnswerAsync(string text, int times = 1)

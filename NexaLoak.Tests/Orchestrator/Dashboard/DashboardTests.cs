@@ -82,18 +82,20 @@ public sealed class DashboardTests
     {
         await driver.GoAsync("users");
         await driver.TapAsync("Anna");
-        await driver.TapAsync("Extend");
+        await driver.TapAsync("Add days or data");
         await driver.TypeAsync("Data to add", "5");
+        await driver.TapAsync("Preview");
+        await driver.ShowsAsync("of 15 GB");
         await driver.HoldNextResponseAsync();
-        await driver.TapAsync("Extend");
+        await driver.TapAsync("Add");
         await driver.WaitAsync("window.held");
         await ProgramRun.SignalAsync(demo.PidOf(leader), "KILL");
         await browser.EvaluateAsync("held.lose()");
         await driver.ShowsAsync("The server did not answer");
         await browser.ShowsAsync($"{leader} has crashed");
-        Assert.That(await driver.ValueOfAsync("Data to add"), Is.EqualTo("5"));
+        await driver.ShowsAsync("of 15 GB");
 
-        await driver.AnswerAsync("Extend");
+        await driver.AnswerAsync("Add");
         await driver.GoAsync("users");
         await driver.ListsAsync("1 user", "Anna");
         Assert.That(await browser.TextAsync(), Does.Contain("of 15 GB"));

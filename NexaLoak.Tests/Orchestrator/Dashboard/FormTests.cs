@@ -39,6 +39,7 @@ internal sealed class FormTests : BrowserFleet
         await PutConfigAsync("backup/schedule", $$"""{ "upload": "{{store.Urls.Single()}}/kept" }""");
         await CallAsync("PATCH", "branding", """{ "title": "Acme", "app": "INCY" }""");
         await CallAsync("POST", "users", """{ "name": "anna", "quotaBytes": 1234567891, "expiresText": "30d" }""");
+        await CallAsync("POST", "plans", """{ "name": "Month", "days": 30.12345, "quotaBytes": 1234567891, "onHold": true }""");
         await LogInAsync();
 
         await SaveEveryFormUnchangedAsync();
@@ -60,13 +61,15 @@ internal sealed class FormTests : BrowserFleet
     private async Task SaveEveryFormUnchangedAsync()
     {
         ulong audited = Fleet.State.Access.Audited;
-        foreach ((string page, int forms) in new[] { ("server/n1", 1), ("user/anna", 2), ("servers", 3), ("vpn", 1), ("settings", 7) })
+        (string, int)[] pages = [("server/n1", 1), ("user/anna", 2), ("plans", 1), ("servers", 3), ("vpn", 1), ("settings", 7)];
+        foreach ((string page, int forms) in pages)
         {
             await Page.ReadAsync($"location.hash = '{page}'");
             await Page.WaitAsync($"{Editors}.length === {forms} && !document.querySelector('[aria-busy]')");
             for (int form = 0; form < forms; form++)
             {
                 await Page.ReadAsync($"{Editors}[{form}].click()");
+                await Page.WaitAsync("document.querySelector('dialog [name]')");
                 await Page.AnswerAsync(await Page.ReadAsync("document.querySelector('dialog button:not([type])').innerText"));
                 await Page.ShowsAsync("Nothing was changed.");
                 Assert.That(Fleet.State.Access.Audited, Is.EqualTo(audited), $"form {form} of {page}");

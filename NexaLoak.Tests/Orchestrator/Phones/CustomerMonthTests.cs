@@ -34,7 +34,7 @@ internal sealed class CustomerMonthTests() : PhoneFixture(servers: 1)
         {
             await page.ShowsAsync("Over quota 1");
             await page.TapAsync("Renew: ben");
-            await page.ShowsAsync("0 B of 2 MB");
+            await page.ShowsAsync("2 MB left");
             await page.InspectAsync("renew-in-list");
             await page.AnswerAsync("Renew for 30 days");
         });

@@ -13,7 +13,7 @@ import type { Child } from "../ui/dom.js";
 import { secondsSince, utcTime } from "../ui/format.js";
 import { withIcon } from "../ui/icons.js";
 import { button, card, note, rows } from "../ui/widgets.js";
-import { addUser } from "../users/editor.js";
+import { addUser } from "../users/sale.js";
 import { applyPreset } from "../vpn/config.js";
 
 type Step = [title: string, start: () => unknown, remark?: string];

@@ -12,6 +12,7 @@ import { currentRoute } from "../ui/route.js";
 import { button, isolated, paragraph } from "../ui/widgets.js";
 import { accountPage } from "../users/account.js";
 import { usersPage } from "../users/page.js";
+import { plansPage } from "../users/plansPage.js";
 import { vpnPage } from "../vpn/page.js";
 import { askForToken, loginCode, loginPage, logOut } from "./login.js";
 import { verdict } from "./verdict.js";
@@ -21,7 +22,7 @@ type Tab = keyof typeof tabs;
 
 export function layout(): Child {
   const { page, name } = currentRoute();
-  const tab = (Object.keys(tabs) as Tab[]).find(one => one === page || one === `${page}s`) ?? "overview";
+  const tab = page === "plans" ? "users" : (Object.keys(tabs) as Tab[]).find(one => one === page || one === `${page}s`) ?? "overview";
   const hasPages = fleet && !loginCode();
   return [
     topBar(),
@@ -39,7 +40,7 @@ function content(tab: Tab, name: string): Child {
     may(scope) ? page() : loginPage(t("This page needs a login with the scope {scope}.", { scope }));
   const pages: Record<Tab, () => Child> = {
     overview: () => overviewPage(live),
-    users: () => needs("users", () => name ? accountPage(name) : usersPage()),
+    users: () => needs("users", () => currentRoute().page === "plans" ? plansPage() : name ? accountPage(name) : usersPage()),
     servers: () => name ? serverPage(live, name) : serversPage(live),
     vpn: () => vpnPage(live),
     settings: () => needs("admin", settingsPage),

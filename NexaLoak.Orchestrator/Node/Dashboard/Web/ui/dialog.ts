@@ -10,6 +10,7 @@ import { actions, button } from "./widgets.js";
 export interface Step {
   title: string;
   content?: Child;
+  /** Without it, the content has the buttons that submit. */
   confirm?: string;
   danger?: boolean;
   /** Submits at once, so that the first thing to read is the next step. */
@@ -33,7 +34,7 @@ export function openDialog(step: Step, previous?: HTMLFormElement): void {
   const form = make("form", {}, make("h2", { id: "question-title" }, title), content, progress, problem, actions(
     previous && button(t("Back"), () => show(previous)),
     button(submit ? t("Cancel") : t("Close"), () => dialog.close()),
-    submit && send));
+    submit && (confirm || isAutomatic) && send));
   const initial = new Values(form);
   const isShown = () => form.isConnected && dialog.open;
 
@@ -45,7 +46,7 @@ export function openDialog(step: Step, previous?: HTMLFormElement): void {
     progress.textContent = t("Please wait…");
     let failure: unknown;
     try {
-      const next = await submit(new Values(form, initial));
+      const next = await submit(new Values(form, initial, event.submitter));
       // A preview that arrives late must not reopen the dialog, or replace another one. A result may be the only copy of a token.
       if (next?.submit && isShown()) openDialog(next, isAutomatic || next.isAutomatic ? undefined : form);
       else if (next && !next.submit) showResult(next, isShown());
@@ -59,7 +60,9 @@ export function openDialog(step: Step, previous?: HTMLFormElement): void {
       send.disabled = false;
       if (isShown()) send.focus();
     }
-    if (failure && isShown()) step.onError?.(failure);
+    if (!failure || !isShown()) return;
+    problem.scrollIntoView({ block: "nearest" });
+    step.onError?.(failure);
   });
 
   show(form);

@@ -5,8 +5,8 @@ import { type Attributes, type Child, make } from "./dom.js";
 export class Values {
   private readonly data: FormData;
 
-  constructor(form?: HTMLFormElement, private readonly initial?: Values) {
-    this.data = new FormData(form);
+  constructor(form?: HTMLFormElement, private readonly initial?: Values, submitter?: HTMLElement | null) {
+    this.data = new FormData(form, submitter);
   }
 
   isEdited(name: string): boolean {
@@ -78,6 +78,17 @@ export const textArea = (label: string, name: string, text: string, placeholder?
 
 export const checkbox = (label: string, name: string, attributes?: Attributes) =>
   make("label", { class: "check" }, make("input", { type: "checkbox", name, ...attributes }), make("span", {}, label));
+
+export const radio = (label: Child, name: string, value: string, checked?: boolean) =>
+  make("label", { class: "check" }, make("input", { type: "radio", name, value, checked }), make("span", {}, label));
+
+/** A choice, followed by the fields that belong to its present value. */
+export function withVariants(chooser: HTMLElement, first: string, fieldsFor: (value: string) => Child): Child {
+  const fields = (value: string) => make("div", { class: "fields" }, fieldsFor(value));
+  let shown = fields(first);
+  chooser.oninput = ({ target }) => shown.replaceWith(shown = fields((target as HTMLInputElement | HTMLSelectElement).value));
+  return [chooser, shown];
+}
 
 /** The options are labels by value. */
 export const dropdown = (label: string, name: string, options: Record<string, string>, chosen?: string) =>

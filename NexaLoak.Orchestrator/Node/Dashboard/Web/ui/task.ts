@@ -19,7 +19,8 @@ export interface Task<R extends Route> {
   title: string;
   /** Explanations and fields. */
   content?: Child;
-  confirm: string;
+  /** Undefined if the content has the buttons that submit. */
+  confirm: string | undefined;
   danger?: boolean;
   /** The form edits stored settings, so saving it unchanged sends nothing. */
   isEditor?: boolean;
@@ -33,20 +34,29 @@ export interface Task<R extends Route> {
   /** Throws if what the dialog was opened for has changed. */
   verify?: () => Promise<void>;
   /** Returns a notification, or a result to keep on the screen. */
-  done?: (response: ResponseOf<R>, values: Values) => string | Step;
+  done?: (response: ResponseOf<R>, values: Values) => string | Step | Promise<string | Step>;
   onError?: Step["onError"];
 }
 
 /** Opens the dialog of a task, or asks for a login that may perform it. */
 export function ask<R extends Route>(task: Task<R>): void {
-  const { title, content, confirm, danger, preview, onError } = task;
-  if (!may(task.scope)) {
-    askForToken(t("This action needs a login with the scope {scope}.", { scope: task.scope }));
-    return;
-  }
+  if (mayStart(task.scope)) openDialog(firstStep(task));
+}
 
-  // It would seem to be this dialog's result.
-  hideNotification();
+/** Opens the dialog of a task about users, whose form depends on what the server has now. */
+export function askAfter<R extends Route>(title: string, prepare: () => Promise<Omit<Task<R>, "title">>): void {
+  if (mayStart("users")) openDialog({ title, isAutomatic: true, submit: async () => firstStep({ ...await prepare(), title }) });
+}
+
+function mayStart(scope: Scope): boolean {
+  // A notification would seem to be this dialog's result.
+  if (may(scope)) hideNotification();
+  else askForToken(t("This action needs a login with the scope {scope}.", { scope }));
+  return may(scope);
+}
+
+function firstStep<R extends Route>(task: Task<R>): Step {
+  const { title, content, confirm, danger, preview, onError } = task;
 
   // All attempts share the key, so a retry after a lost response changes nothing twice.
   const key = crypto.getRandomValues(new Uint32Array(4)).join("-");
@@ -64,7 +74,7 @@ export function ask<R extends Route>(task: Task<R>): void {
     const request = task.request(values, previewed);
     if (!mayBeApplied) await task.verify?.();
     const response = await call(task.route, request, { key, upload: task.upload?.(values) }).catch(explainRetry);
-    const result = task.done?.(response, values) ?? t("Saved.");
+    const result = await task.done?.(response, values) ?? t("Saved.");
     // Drawing first drops the resources of a page that the change has removed.
     redraw();
     queueMicrotask(refresh);
@@ -86,7 +96,7 @@ export function ask<R extends Route>(task: Task<R>): void {
     return undefined;
   }
 
-  if (!preview || task.previewsOnlyRisks) return openDialog({ title, content, confirm, danger, submit: start, onError });
+  if (!preview || task.previewsOnlyRisks) return { title, content, confirm, danger, submit: start, onError };
   const fields = make("div", { class: "fields" }, content);
-  openDialog({ title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: start, onError });
+  return { title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: start, onError };
 }

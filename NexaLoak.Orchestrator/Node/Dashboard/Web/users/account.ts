@@ -4,15 +4,17 @@ import { trafficByServer } from "../servers/month.js";
 import { translated } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
-import { ago, bytes, utcDay, utcTime } from "../ui/format.js";
+import { ago, bytes, utcTime } from "../ui/format.js";
 import { withIcon } from "../ui/icons.js";
 import {
   actions, bar, card, cell, code, columns, facts, isolated, loaded, note, pageHeader, paragraph, table,
 } from "../ui/widgets.js";
-import { userActions } from "./actions.js";
-import { expiryText, scheduleText, stateBadge, usageText } from "./describe.js";
+import { accountActions, balanceActions } from "./actions.js";
+import { balanceFacts } from "./balance.js";
+import { stateBadge } from "./describe.js";
 import { devicesCard } from "./devices.js";
 import { linksCard } from "./links.js";
+import { purchasesCard } from "./purchases.js";
 
 /** One user's page. */
 export function accountPage(name: string): Child {
@@ -21,15 +23,16 @@ export function accountPage(name: string): Child {
   return [
     pageHeader([isolated(account.value?.name ?? name), account.value && stateBadge(account.value)]),
     loaded(account, user => [
-      actions(userActions(user)),
       columns([
+        card("balance", t("Balance"), null, balanceFacts(user), actions(balanceActions(user))),
         card("diagnosis", t("Can this user connect?"), null, answer(user), activity(user)),
         user.maxDevices !== null && devicesCard(user),
         linksCard(user),
       ], [
-        card("account", t("Account"), null, terms(user)),
-        card("usage", t("Usage by day"), null, loaded(usage, dailyUsage)),
+        purchasesCard(user),
+        card("account", t("Account"), null, accountFacts(user), actions(accountActions(user))),
         card("used-servers", t("Servers used"), null, loaded(usage, ({ byServer }) => trafficByServer(byServer))),
+        card("usage", t("Usage by day"), null, loaded(usage, dailyUsage)),
       ]),
     ]),
   ];
@@ -48,19 +51,12 @@ const activity = (user: User) => facts([
   ] : null],
 ]);
 
-function terms(user: User): HTMLElement {
-  const schedule = scheduleText(user);
-  return facts([
-    [t("Used"), usageText(user)],
-    [t("For this period only"), user.topUpBytes > 0 && bytes(user.topUpBytes)],
-    [t("Usage resets"), schedule && [schedule, user.resetsAt && note(t("next on {day}", { day: utcDay(user.resetsAt) }))]],
-    [t("Expires"), expiryText(user)],
-    [t("Groups"), user.groups.join(", ")],
-    [t("Note"), user.note && isolated(user.note)],
-    [t("Added"), utcTime(user.createdAt)],
-    ["UUID", user.uuid && code(user.uuid)],
-  ]);
-}
+const accountFacts = (user: User) => facts([
+  [t("Groups"), user.groups.join(", ")],
+  [t("Note"), user.note && isolated(user.note)],
+  [t("Added"), utcTime(user.createdAt)],
+  ["UUID", user.uuid && code(user.uuid)],
+]);
 
 function dailyUsage({ days, totalBytes }: UserUsage): Child {
   const highest = Math.max(...days.map(day => day.bytes));

@@ -5,18 +5,23 @@ import { dropdown, field } from "../ui/fields.js";
 import { impactText } from "../ui/impact.js";
 import { go, userLink } from "../ui/route.js";
 import { ask } from "../ui/task.js";
-import { actions, button, hint, paragraph } from "../ui/widgets.js";
-import { limitsText, resultText, usageText } from "./describe.js";
-import { editUser, extension, extensionFields, extensionRules, requireSameAccount } from "./editor.js";
+import { button } from "../ui/widgets.js";
+import { addDaysOrData } from "./addition.js";
+import { balanceText } from "./balance.js";
+import { usageText } from "./describe.js";
+import { aboutUser, editUser } from "./editor.js";
 import { selectedNames } from "./filter.js";
-import { outcome, renewal, renewalFields, renewalRules, topUp, topUpFields, topUpRules, usualDays } from "./renewal.js";
+import { renew } from "./renewal.js";
 
-/** The buttons of a user's page. */
-export const userActions = (user: User): Child => [
+/** The buttons below a user's balance. */
+export const balanceActions = (user: User): Child => [
   button(t("Renew…"), () => renew(user), { class: "strong" }),
-  user.quotaBytes !== null && button(t("Top up…"), () => addTopUp(user)),
-  button(t("Extend…"), () => extend(user)),
+  button(t("Add days or data…"), () => addDaysOrData(user)),
   button(t("Edit…"), () => editUser(user)),
+];
+
+/** The buttons that a seller needs less often. */
+export const accountActions = (user: User): Child => [
   button(user.enabled ? t("Disable…") : t("Enable…"), () => toggle(user)),
   button(t("Rename…"), () => rename(user)),
   button(t("Reset usage…"), () => resetUsage(user)),
@@ -24,62 +29,17 @@ export const userActions = (user: User): Child => [
   button(t("Remove…"), () => remove(user), { class: "danger" }),
 ];
 
-/** The parts that all tasks about one user share. */
-const about = (user: User, action: string, text: string, ...fields: Child[]) => ({
-  scope: "users" as const,
-  title: t("{action}: {name}", { action, name: user.name }),
-  content: [paragraph(text), fields],
-  confirm: action,
-  request: () => ({ name: user.name }),
-  verify: () => requireSameAccount(user),
-});
-
-/** Previews the usual term at once, so that the next tap renews. */
-export const renew = (user: User) => ask({
-  ...about(user, t("Renew"), renewalRules),
-  route: "POST /users/{name}/extend",
-  request: () => ({ name: user.name, by: `${usualDays(user)}d`, kind: "renewal" as const }),
-  preview: renewed => ({
-    confirm: t("Renew for {count:# day|# days}", { count: usualDays(user) }),
-    content: [outcome(renewed).content, hint(renewalRules), actions(button(t("Other terms…"), () => renewOnOtherTerms(user)))],
-  }),
-  done: resultText,
-});
-
-const renewOnOtherTerms = (user: User) => ask({
-  ...about(user, t("Renew"), renewalRules, renewalFields(user)),
-  route: "POST /users/{name}/extend",
-  request: values => ({ name: user.name, ...renewal(values) }),
-  preview: outcome,
-  done: resultText,
-});
-
-const addTopUp = (user: User) => ask({
-  ...about(user, t("Top up"), topUpRules, topUpFields()),
-  route: "POST /users/{name}/extend",
-  request: values => ({ name: user.name, ...topUp(values) }),
-  preview: outcome,
-  done: resultText,
-});
-
-const extend = (user: User) => ask({
-  ...about(user, t("Extend"), `${limitsText(user)} ${extensionRules}`, extensionFields()),
-  route: "POST /users/{name}/extend",
-  request: values => ({ name: user.name, ...extension(values) }),
-  done: resultText,
-});
-
 export const toggle = (user: User) => ask({
   ...user.enabled
-    ? about(user, t("Disable"), t("The user is disconnected, and cannot connect until you enable the account."))
-    : about(user, t("Enable"), t("The same links work again, within the account's expiry and quota.")),
+    ? aboutUser(user, t("Disable"), t("The user is disconnected, and cannot connect until you enable the account."))
+    : aboutUser(user, t("Enable"), t("The same links work again, within the account's expiry and quota.")),
   route: "PATCH /users/{name}",
   danger: user.enabled,
   request: () => ({ name: user.name, enabled: !user.enabled }),
 });
 
 const rename = (user: User) => ask({
-  ...about(user, t("Rename"), t("The links keep working. A shop bot knows the user only by the old name."),
+  ...aboutUser(user, t("Rename"), t("The links keep working. A shop bot knows the user only by the old name."),
     field(t("New name"), "newName", { value: user.name, required: true })),
   route: "POST /users/{name}/rename",
   isEditor: true,
@@ -92,13 +52,14 @@ const rename = (user: User) => ask({
 });
 
 const resetUsage = (user: User) => ask({
-  ...about(user, t("Reset usage"), t("The usage, {usage}, returns to zero.", { usage: usageText(user) })),
+  ...aboutUser(user, t("Reset usage"), t("The usage, {usage}, returns to zero.", { usage: usageText(user) })),
   route: "POST /users/{name}/reset-usage",
   danger: true,
+  done: balanceText,
 });
 
 const replaceLinks = (user: User) => ask({
-  ...about(user, t("Replace links"),
+  ...aboutUser(user, t("Replace links"),
     t("After a leak, revoke the old links at once. An old subscription that you keep gives the new links to anyone who has it."),
     dropdown(t("Old links"), "graceDays", { 0: t("Revoke at once"), 3: t("Keep for 3 days") })),
   route: "POST /users/{name}/rotate-links",
@@ -111,7 +72,7 @@ const replaceLinks = (user: User) => ask({
 });
 
 const remove = (user: User) => ask({
-  ...about(user, t("Remove"), t("The user is disconnected, and the links stop working. This cannot be undone.")),
+  ...aboutUser(user, t("Remove"), t("The user is disconnected, and the links stop working. This cannot be undone.")),
   route: "DELETE /users/{name}",
   danger: true,
   done: ({ name }) => {

@@ -5,7 +5,7 @@ import { badge, type Icon, type Tone } from "../ui/icons.js";
 
 const states: Record<User["state"] | "online", [Icon, Tone, string]> = {
   online: ["check", "well", t("online")],
-  active: ["dash", "quiet", t("offline")],
+  active: ["circle", "quiet", t("active")],
   on_hold: ["plus", "quiet", t("on hold")],
   disabled: ["pause", "handled", t("disabled")],
   expired: ["ban", "handled", t("expired")],
@@ -16,18 +16,17 @@ const states: Record<User["state"] | "online", [Icon, Tone, string]> = {
 const solarDay = new Intl.DateTimeFormat(locale, { calendar: "persian", dateStyle: "medium", timeZone: "UTC" });
 
 export const stateBadge = (user: User) => badge(...states[user.state === "active" && user.online ? "online" : user.state]);
-export const usedBytes = (user: User) => user.uploadBytes + user.downloadBytes;
+export const stateText = (user: User) => states[user.state][2];
 
-/** What the user may use in the present period; 0 for no limit. */
-export const limitBytes = (user: User) => (user.quotaBytes ?? 0) + user.topUpBytes;
-
-export const usageText = (user: User) =>
-  user.quotaBytes ? t("{used} of {limit}", { used: bytes(usedBytes(user)), limit: bytes(limitBytes(user)) }) : bytes(usedBytes(user));
+export const usageText = ({ balance: { usedBytes, limitBytes } }: User) =>
+  limitBytes ? t("{used} of {limit}", { used: bytes(usedBytes), limit: bytes(limitBytes) }) : bytes(usedBytes);
 
 /** An account that expires at midnight is shown with its last day, as it was typed. */
 export const lastDay = (time: string) => new Date(Date.parse(time) - 1).toISOString().slice(0, 10);
 export const exactExpiry = (time: string) => Date.parse(time) % 86400000 === 0 ? lastDay(time) : plainUtcTime(time);
 
+export const daysText = (days: number) =>
+  days < 1 ? duration(Math.round(days * 86400)) : t("{count:# day|# days}", { count: Number(days.toFixed(1)) });
 export const devicesText = (count: number) => t("{count:# device|# devices}", { count });
 
 export const scheduleText = ({ resetDays, resetDayOfMonth }: Pick<User, "resetDays" | "resetDayOfMonth">) => resetDayOfMonth
@@ -39,12 +38,6 @@ export function expiryText(user: Pick<User, "expiresAt" | "holdSeconds">, format
   if (!user.expiresAt) return t("never");
   return isolate(format(user.expiresAt)) + (language === "fa" ? ` (${solarDay.format(Date.parse(user.expiresAt) - 1)})` : "");
 }
-
-/** The account after a change, and whether that has left the user unable to connect. */
-export const resultText = (user: User) =>
-  user.state === "active" || user.state === "on_hold"
-    ? limitsText(user)
-    : `${limitsText(user)} ${t("The user cannot connect: {state}.", { state: states[user.state][2] })}`;
 
 export const limitsText = (user: Pick<User, "expiresAt" | "holdSeconds" | "quotaBytes">) =>
   t("Expires: {expiry}. Quota: {quota}.", { expiry: expiryText(user), quota: user.quotaBytes ? bytes(user.quotaBytes) : t("unlimited") });

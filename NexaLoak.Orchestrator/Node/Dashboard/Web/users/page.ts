@@ -4,21 +4,22 @@ import { t } from "../texts/translate.js";
 import { byId, type Child, make, redraw } from "../ui/dom.js";
 import { checkbox } from "../ui/fields.js";
 import { ago } from "../ui/format.js";
-import { userLink } from "../ui/route.js";
-import { actions, bar, button, cell, isolated, loaded, pageHeader, paragraph, table } from "../ui/widgets.js";
+import { go, userLink } from "../ui/route.js";
+import { actions, bar, button, cell, isolated, loaded, note, pageHeader, paragraph, table } from "../ui/widgets.js";
+import { daysLeftText } from "./balance.js";
 import { changeUsers } from "./bulk.js";
-import { expiryText, lastDay, limitBytes, stateBadge, usageText, usedBytes } from "./describe.js";
-import { addUser } from "./editor.js";
+import { expiryText, lastDay, stateBadge, usageText } from "./describe.js";
 import { attentionButtons, currentFilter, currentQuery, filterForm, offset, pageSize, selectedNames, turnTo } from "./filter.js";
+import { addUser } from "./sale.js";
 import { rowButtons } from "./shortcuts.js";
 import { exportUsers, importUsers } from "./transfer.js";
 
 /** The list of users. The server searches, filters, sorts and pages. */
 export const usersPage = (): Child => [
-  pageHeader(t("Users"),
-    button(t("Import…"), importUsers), button(t("Export…"), exportUsers), button(t("Add a user…"), addUser, { class: "strong" })),
+  pageHeader(t("Users"), button(t("Plans"), () => go("#plans")), button(t("Add a user…"), addUser, { class: "strong" })),
   make("section", { id: "users", "aria-label": t("Users") }, attentionButtons(load("GET /user-attention", {}).value), filterForm(),
     loaded(load("GET /users", currentQuery(), { keepsPrevious: true }), list)),
+  actions(button(t("Import…"), importUsers), button(t("Export…"), exportUsers)),
 ];
 
 /** The offset at which each response was requested, since one stays on the screen until the next arrives. */
@@ -74,15 +75,22 @@ function selecting(users: readonly User[]) {
   return { checked, oninput };
 }
 
+function timeLeft(user: User): Child {
+  const { expiresAt, daysLeft } = user.balance;
+  if (!expiresAt) return daysLeft === null ? t("no expiry") : expiryText(user);
+  return [daysLeftText(user) ?? ago(expiresAt), note(expiryText(user, lastDay))];
+}
+
 const userTable = (users: readonly User[]) => table("users",
   [[checkbox(t("Select this page"), "all", selecting(users)), "select"], [t("Name")], [t("State")], [t("Used")], [t("Expires")],
-    [t("Last seen")], [t("Action"), "buttons"]],
+    [t("Plan")], [t("Last seen")], [t("Action"), "buttons"]],
   users.map(user => make("tr", {},
     cell(make("input", { type: "checkbox", "aria-label": t("Select {name}", { name: user.name }), ...selecting([user]) }), "select"),
     make("th", { scope: "row" }, make("a", { href: userLink(user.name) }, isolated(user.name)),
       user.note && make("span", { class: "note", dir: "auto" }, user.note)),
     cell(stateBadge(user), "state"),
-    cell([usageText(user), user.quotaBytes ? bar(usedBytes(user) / limitBytes(user)) : null], "used"),
-    cell(expiryText(user, lastDay), user.expiresAt || user.holdSeconds ? "expires" : "wide"),
+    cell([usageText(user), user.balance.limitBytes && bar(user.balance.usedBytes / user.balance.limitBytes)], "used"),
+    cell(timeLeft(user), user.balance.daysLeft === null ? "wide" : "expires"),
+    cell(user.plan && isolated(user.plan), "plan"),
     cell(ago(user.lastSeenAt), "wide"),
     cell(rowButtons(user), "buttons"))));

@@ -7,7 +7,8 @@ import { type Icon, icon, type Tone } from "../ui/icons.js";
 import { say } from "../ui/notification.js";
 import { qrCode } from "../ui/qr.js";
 import { button, copyable } from "../ui/widgets.js";
-import { renew, toggle } from "./actions.js";
+import { toggle } from "./actions.js";
+import { renew } from "./renewal.js";
 
 /** The buttons in a user's row. */
 export function rowButtons(user: User): Child {
@@ -16,9 +17,8 @@ export function rowButtons(user: User): Child {
     button(icon(shape, tone), start, { title: action, "aria-label": t("{action}: {name}", { action, name }) });
   return [
     offer(t("Copy"), () => copyLink(name), "copy"),
-    user.state === "expired" || user.state === "quota_exceeded"
-      ? offer(t("Renew"), () => renew(user), "cycle", "handled")
-      : offer(t("QR code"), () => showLink(name), "qr"),
+    offer(t("QR code"), () => showLink(name), "qr"),
+    offer(t("Renew"), () => renew(user), "cycle", user.state === "expired" || user.state === "quota_exceeded" ? "handled" : undefined),
     user.enabled ? offer(t("Disable"), () => toggle(user), "on", "well") : offer(t("Enable"), () => toggle(user), "off", "quiet"),
   ];
 }

@@ -73,8 +73,10 @@ function report({ users, total, imported, updated, skipped, complete, warnings }
 
 const rowText = (row: ImportedValues) => [
   !row.enabled && t("disabled"),
+  row.plan && isolate(row.plan),
   limitsText(row),
-  row.usedBytes > 0 && `${t("Used")}: ${bytes(row.usedBytes)}`,
+  row.extraBytes > 0 && `${t("Extra data")}: ${bytes(row.extraBytes)}`,
+  row.usedBytes > 0 && t("Used: {usage}", { usage: bytes(row.usedBytes) }),
   scheduleText(row),
   row.maxDevices && devicesText(row.maxDevices),
   row.groups.join(", "),

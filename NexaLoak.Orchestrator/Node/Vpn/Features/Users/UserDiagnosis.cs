@@ -32,7 +32,7 @@ internal static class UserDiagnosis
             {
                 "disabled" => Message.Of("user_disabled", $"The user is disabled."),
                 "expired" => Message.Of("user_expired", $"The account has expired. Renew it."),
-                "quota_exceeded" => Message.Of("user_quota_used", $"The traffic quota is used up. Renew the account, or top it up."),
+                "quota_exceeded" => Message.Of("user_quota_used", $"The traffic quota is used up. Renew the account, or add data."),
                 _ => null,
             },
             fleet.Vpn.Version == 0 ? Message.Of("no_vpn_config", $"The fleet has no VPN config yet")
