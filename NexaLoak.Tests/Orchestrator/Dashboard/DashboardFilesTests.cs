@@ -49,7 +49,7 @@ public sealed partial class DashboardFilesTests
         [
             .. from name in typeof(DashboardEndpoints).Assembly.GetManifestResourceNames()
             where name.StartsWith("Dashboard/", StringComparison.Ordinal)
-            where !name.StartsWith("Dashboard/messages/", StringComparison.Ordinal) || name == $"Dashboard/messages/{language}.json"
+            where Path.GetExtension(name) != ".json" || Path.GetFileName(name) == $"{language}.json"
             select name == "Dashboard/page.html" ? "/" : $"/d{name[1..]}",
         ];
 

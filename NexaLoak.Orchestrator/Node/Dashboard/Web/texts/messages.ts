@@ -1,15 +1,8 @@
 import type { Message } from "../api/schema.js";
 import { type Child, make } from "../ui/dom.js";
-import { isolate, language } from "./translate.js";
+import { isolate, language, loadTranslations } from "./translate.js";
 
-async function loadTemplates(): Promise<Record<string, string>> {
-  if (language === "en") return {};
-  // The page is still usable with the server's English texts.
-  const response = await fetch(`dashboard/messages/${language}.json`).catch(() => undefined);
-  return response?.ok ? await response.json() as Record<string, string> : {};
-}
-
-const templates = await loadTemplates();
+const templates = await loadTranslations("messages");
 
 /** The translation of a code of the server, if there is one. */
 export const templateOf = (code: string | null | undefined) => code ? templates[code] : undefined;

@@ -1,17 +1,16 @@
-import { advice } from "./advice.js";
-import { common } from "./common.js";
-import { overview } from "./overview.js";
-import { servers } from "./servers.js";
-import { settings } from "./settings.js";
-import { users } from "./users.js";
-import { vpn } from "./vpn.js";
+import type { advice } from "./advice.js";
+import type { common } from "./common.js";
+import type { overview } from "./overview.js";
+import type { servers } from "./servers.js";
+import type { settings } from "./settings.js";
+import type { users } from "./users.js";
+import type { vpn } from "./vpn.js";
 
 /** Each English text with its translations. `{name}` is an argument, and `{count:# day|# days}` has the language's plural forms. */
 export type Catalog = Record<string, [russian: string, persian: string, chinese: string]>;
-export const catalog = { ...common, ...overview, ...users, ...servers, ...vpn, ...settings, ...advice };
+type Key = keyof (typeof common & typeof overview & typeof users & typeof servers & typeof vpn & typeof settings & typeof advice);
 
 export const languages = { en: "English", ru: "Русский", fa: "فارسی", zh: "中文" };
-const columns: Record<string, number> = { ru: 0, fa: 1, zh: 2 };
 const storageKey = "nexaloak-language";
 
 export const language = [localStorage.getItem(storageKey), ...navigator.languages.map(tag => tag.slice(0, 2))]
@@ -37,13 +36,21 @@ const numbers = new Intl.NumberFormat(locale);
 const plurals = new Intl.PluralRules(locale);
 const pluralColumns: Record<string, number> = { one: 0, few: 1 };
 
-type Key = keyof typeof catalog;
+/** Loads the reader's language from a folder. The page is still usable in English if that fails. */
+export async function loadTranslations(folder: "texts" | "messages"): Promise<Record<string, string>> {
+  if (language === "en") return {};
+  const response = await fetch(`dashboard/${folder}/${language}.json`).catch(() => undefined);
+  return response?.ok ? await response.json() as Record<string, string> : {};
+}
+
+// The build divides the catalogs by language.
+const translations = await loadTranslations("texts");
 
 /** The text in the reader's language. One that is not in the catalog, or lacks an argument, does not compile. It may end in an ellipsis. */
 export function t<Text extends Key | `${Key}…`>(text: Text, ...args: Arguments<Text>): string {
   const values: Record<string, string | number> = args[0] ?? {};
-  const key = text.replace(/…$/, "") as Key;
-  const template = (catalog[key][columns[language] ?? -1] ?? key) + text.slice(key.length);
+  const key = text.replace(/…$/, "");
+  const template = (translations[key] ?? key) + text.slice(key.length);
   return template.replace(/\{(\w+)(?::([^}]+))?\}/g, (_, name: string, forms?: string) => {
     const value = values[name] ?? "";
     if (typeof value === "string") return isolate(value);
