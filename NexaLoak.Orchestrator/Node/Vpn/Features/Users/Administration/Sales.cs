@@ -23,7 +23,12 @@ internal static class Sales
         added.QuotaBytes = settings.HasLimitBytes ? settings.LimitBytes : added.QuotaBytes;
         if (settings.Patch is { HasExpiresUnixMs: true } or { HasHoldMs: true })
         {
-            added.TermMs = added.HoldMs > 0 ? added.HoldMs : TermOf(added.ExpiresUnixMs - nowUnixMs);
+            // A date ends at midnight, and so is almost a whole number of days away in the minutes around midnight.
+            bool isDate = added.ExpiresUnixMs % TimeSpan.MillisecondsPerDay == 0 && nowUnixMs % TimeSpan.MillisecondsPerDay != 0;
+            added.TermMs =
+                added.HoldMs > 0 ? added.HoldMs
+                : isDate ? 0
+                : TermOf(added.ExpiresUnixMs - nowUnixMs);
         }
 
         return added;
