@@ -409,8 +409,8 @@ public sealed class DailyTaskTests
         await OpenUserAsync("anna", "Anna");
         Assert.That(await _browser.TextAsync(), Does.Not.Contain("The user is removed."));
         await _page.WaitAsync(@"/Last seen\s+\d+ \w+ ago/.test(document.getElementById('diagnosis').innerText)");
-        await _page.WaitAsync(@"/\d{4}-\d\d-\d\d\s+[1-9][\d.]* [KM]?B/.test(document.querySelector('.days')?.innerText)");
-        await _browser.EvaluateAsync("document.querySelector('.days').scrollIntoView()");
+        await _page.WaitAsync(@"/\d{4}-\d\d-\d\d\s+[1-9][\d.]* [KM]?B/.test(document.querySelector('#usage .days')?.innerText)");
+        await _browser.EvaluateAsync("document.querySelector('#usage .days').scrollIntoView()");
         await _page.InspectAsync("usage", isDark: true);
         await _page.GoAsync("users");
     }
