@@ -2,7 +2,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Compatibility.Marzban;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
