@@ -17,7 +17,7 @@ internal static class DoctorCommand
     {
         var command = new Command(
             "doctor",
-            "Troubleshoot this server, and show how to fix each problem. It changes nothing. "
+            "Show the running node's findings, and check what a node cannot see on its server. It changes nothing. "
                 + "Exit codes: 0 if no check fails, otherwise 1.")
         {
             LocalNode.Config, Json,
@@ -53,7 +53,12 @@ internal static class DoctorCommand
 
     private static JsonObject AsJson(bool isWell, IEnumerable<(string Check, Finding Finding)> findings)
     {
-        IEnumerable<JsonObject> checks = findings.Select(
+        // Scripts look for these checks, which the status replaces on a running node.
+        var aliases = from one in findings
+                      where one.Check == "status"
+                      from name in (string[])["domain", "vpn"]
+                      select (Check: name, one.Finding);
+        IEnumerable<JsonObject> checks = findings.Concat(aliases).Select(
             each => new JsonObject { ["check"] = each.Check, ["state"] = Word(each.Finding.State), ["text"] = each.Finding.Text });
         return new JsonObject { ["well"] = isWell, ["checks"] = new JsonArray([.. checks]) };
     }

@@ -32,13 +32,12 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             return Wrap($"{status.Node} runs version {status.Version}, which has no health summary. Upgrade it.", 0, 0);
         }
 
+        VerdictStatus[] causes = [.. status.Problems?.Where(problem => problem.AbsorbedBy is null) ?? []];
         return verdict.Level == "well" && status.Role != "exit" && !isVerbose ? Wrap(verdict.Headline, 0, 2)
-            : status.Problems is { Count: > 1 } problems
-            ? problems.SelectMany((problem, index) => index == 0 ? Problem(problem) : ["", .. Problem(problem)])
-            : Problem(verdict);
+            : causes.DefaultIfEmpty(verdict).SelectMany(cause => Problem(cause, isVerbose).Prepend("")).Skip(1);
     }
 
-    private IEnumerable<string> Problem(VerdictStatus verdict)
+    private IEnumerable<string> Problem(VerdictStatus verdict, bool isVerbose)
     {
         string headline = verdict.Level switch
         {
@@ -52,6 +51,8 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             .. verdict.Since is { } since ? Wrap($"Since: {Time(since)}, {Age(since)} ago", 0, 7) : [],
             .. verdict.Doing.Length > 0 ? Wrap($"Fleet: {verdict.Doing}", 0, 7) : [],
             .. Wrap($"You:   {verdict.You}", 0, 7),
+            .. (status.Problems ?? []).Where(effect => isVerbose && effect.AbsorbedBy == verdict.Headline)
+                .SelectMany(effect => Wrap($"Effect: {effect.Headline}", 0, 7)),
         ];
     }
 

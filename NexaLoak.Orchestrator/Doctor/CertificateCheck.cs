@@ -21,7 +21,7 @@ internal sealed class CertificateCheck : IDoctorCheck
         try
         {
             using X509Certificate2 certificate = X509CertificateLoader.LoadCertificateFromFile(file);
-            return Finding.Ok("Valid until the server is removed from the fleet.");
+            return Finding.Ok("The node's own certificate is valid until the server is removed from the fleet.");
         }
         catch (Exception error) when (error is CryptographicException or IOException or UnauthorizedAccessException)
         {

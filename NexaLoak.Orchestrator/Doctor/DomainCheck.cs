@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
 namespace NexaLoak.Orchestrator.Doctor;
 
-/// <summary>Reads the domain as the node does, with its own token.</summary>
+/// <summary>Reads the domain as a stopped node would, with its own token.</summary>
 internal sealed class DomainCheck(TimeProvider time) : IDoctorCheck
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
@@ -15,11 +15,6 @@ internal sealed class DomainCheck(TimeProvider time) : IDoctorCheck
     /// <inheritdoc/>
     public async Task<Finding> LookAsync(Patient patient, CancellationToken cancellationToken)
     {
-        if (patient.Status?.Names?.ZoneError is { } reported)
-        {
-            return Finding.Wrong(reported);
-        }
-
         CloudflareSettings settings = patient.Configuration.Dns;
         if (settings.TokenFile is not { } file || !patient.Votes || FleetTokenMarker.IsSet(patient.Configuration.DataDirectory))
         {
@@ -31,7 +26,7 @@ internal sealed class DomainCheck(TimeProvider time) : IDoctorCheck
         patience.CancelAfter(Patience);
         try
         {
-            string name = patient.Status?.Domain.Name ?? settings.Domain;
+            string name = settings.Domain;
             var domains = new CloudflareServiceDomains(client, settings);
             IReadOnlyList<DomainRecord> records = await domains.Find(name).ListAsync(patience.Token);
             if ((await domains.ReadZoneAsync(name, patience.Token)).Inactive is { } zone)

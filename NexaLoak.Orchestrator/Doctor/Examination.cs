@@ -19,14 +19,15 @@ internal static class Examination
                 : [];
         IDoctorCheck[] checks =
         [
+            .. patient.Status is { } status ? [new StatusCheck(status)] : (IDoctorCheck[])[],
             new ClockCheck(time),
             new PortsCheck(),
             new MembersCheck(),
-            new DomainCheck(time),
+            .. patient.IsRunning ? [] : (IDoctorCheck[])[new DomainCheck(time)],
             .. CloudsCheck.AppliesTo(patient) ? (IDoctorCheck[])[new CloudsCheck()] : [],
             new DiskCheck(),
             new CertificateCheck(),
-            new VpnCheck(time),
+            .. patient.IsRunning ? [] : (IDoctorCheck[])[new VpnCheck(time)],
             new MemoryCheck(),
             .. patient.Configuration.Connections.Networks is { } table ? (IDoctorCheck[])[new NetworksCheck(table)] : [],
             .. IPAddress.IsLoopback(patient.Configuration.Address) ? [] : (IDoctorCheck[])[new AddressCheck(), new FirewallCheck()],

@@ -38,7 +38,7 @@ internal sealed class FilesCheck(NodeUnit unit, ChildLauncher launcher) : IDocto
         string[] unwritable = await FindDeniedAsync("-w", written, cancellationToken);
         string[] denied = [.. Describe("read", unreadable), .. Describe("write", unwritable)];
         return denied.Length == 0
-            ? Finding.Ok($"The user {unit.User} can read the configuration and keys, and write the data.")
+            ? Finding.Ok($"The user {unit.User} can read the node's own configuration and keys, and write the data.")
             : Finding.Wrong($"The unit's user {unit.User} {string.Join(", and ", denied)}. Run '{PackageLayout.ChownCommand(unit.User)}'; "
                 + "move files that are elsewhere into these directories first.");
     }

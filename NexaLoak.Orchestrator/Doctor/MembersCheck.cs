@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Doctor;
 
-/// <summary>Connects once to each port of the fleet's current voters that this server needs, and names exit nodes that are not heard.</summary>
+/// <summary>Connects once to each port of the fleet's current voters that this server needs.</summary>
 internal sealed class MembersCheck : IDoctorCheck
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -21,7 +21,6 @@ internal sealed class MembersCheck : IDoctorCheck
             ? [.. all.Where(server => server.Id != patient.Configuration.Self.Name)]
             : null;
         (string Name, IPEndPoint Port)[] ports = [.. servers?.SelectMany(server => PortsOf(server, patient)) ?? Remembered(patient)];
-        ServerStatus[] exits = [.. servers?.Where(server => server.Role == "exit") ?? []];
         string?[] obstacles = await Task.WhenAll(ports.Select(other => ObstacleAsync(other.Name, other.Port, cancellationToken)));
         Finding[] problems =
         [
@@ -31,15 +30,11 @@ internal sealed class MembersCheck : IDoctorCheck
                     Finding.Wrong($"{obstacle}. Start nexaloak there, and open that port in the firewalls of both servers. "
                         + "If it has a new address, run 'nexaloak servers address set NAME=ADDRESS' on a voter.")
                 ),
-            .. exits
-                .Where(exit => exit.State is "silent" or "crashed")
-                .Select(exit => Finding.Wrong($"The exit node {exit.Id} does not connect to the voters: run 'nexaloak doctor' there.")),
         ];
         string voters = ports.Length == 0
             ? "No other voter is known."
             : $"{string.Join(", ", ports.Select(other => other.Name).Distinct())} can be reached.";
         string remark = patient.Votes && servers is null ? " The node is not running, so only the members in its configuration were tried."
-            : exits.Length > 0 ? $" The fleet reports no lost contact with its exit nodes ({exits.Length})."
             : "";
         if (patient.Votes && servers is null && problems.Length > 0)
         {

@@ -7,8 +7,8 @@ namespace NexaLoak.Orchestrator.Fleet.Health;
 /// <summary>What the status and the alerts say about end-to-end checks.</summary>
 internal static class CheckFindings
 {
-    // Longer than an engine's restart, and than the leader needs for a verdict.
-    private const long GraceMs = 20_000;
+    /// <summary>Longer than an engine's restart, and than the leader needs for a verdict.</summary>
+    public const long GraceMs = 20_000;
 
     /// <summary>One finding for each server that is down because of its checks.</summary>
     public static IEnumerable<Verdict> Faults(FleetData fleet, IEnumerable<ServerSummary> servers) =>
@@ -19,7 +19,7 @@ internal static class CheckFindings
 
     /// <summary>The finding for a server that is down because of a check.</summary>
     public static Verdict Fault(FleetData fleet, ServerSummary server, CheckFault fault) =>
-        new(
+        new Verdict(
             VerdictLevel.NeedsYou,
             Message.Of("check_fails", $"{server.Name:server} fails the {fault.StageName:check} check"),
             server.SinceUnixMs,
@@ -31,8 +31,15 @@ internal static class CheckFindings
                     "install_haproxy",
                     $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see {Advised.ShowLog(server.Name):show}."
                 )
-                : AwaitRollback(fleet, [server.Name]) ?? RestartIfHung(fleet, server.Name) ?? Remedy(fault, server.Name)
-        );
+                : AwaitRollback(fleet, [server.Name])
+                    ?? RestartIfHung(fleet, server.Name)
+                    ?? (
+                        fault.Detail.Contains("accepts no connection", StringComparison.Ordinal)
+                            ? ServerFindings.OpenPort(fleet, server.Name)
+                            : null
+                    )
+                    ?? Remedy(fault, server.Name)
+        ).As(KindOf(fault), server.Name);
 
     /// <summary>One finding for each lasting failure that has removed no server. Further paths have their own findings.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs, ImmutableArray<ServerSummary> servers)
@@ -70,21 +77,22 @@ internal static class CheckFindings
             AwaitRollback(fleet, names)
                 ?? RestartIfHung(fleet, names[0])
                 ?? Message.Join(" ", Remedy(first.Fault, place), SharedCause(first.Stage))
-        );
+        ).As(KindOf(first.Fault), names);
 
     private static IEnumerable<Verdict> OfReserves(FleetData fleet, long nowUnixMs, List<string> checking) =>
         from name in checking
         from result in fleet.ChecksOf(name).BlockingFailures(result => IsRequestOfReserve(result) && IsReported(result, nowUnixMs))
         group (Name: name, Result: result) by result.Inbound into failures
         let first = failures.First().Result
-        let place = Message.List([.. failures.Select(failure => failure.Name).Distinct()])
+        let names = failures.Select(failure => failure.Name).Distinct().ToList()
+        let place = Message.List(names)
         select new Verdict(
             VerdictLevel.NeedsYou,
             Message.Of("reserve_fails", $"The reserve inbound {failures.Key:inbound} fails on {place:servers}"),
             failures.Min(failure => failure.Result.SinceUnixMs),
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Detail:error}."),
             Remedy(first.Fault, place)
-        );
+        ).As(KindOf(first.Fault), names);
 
     /// <summary>The remedy for a server whose node reports that the engine hangs; otherwise <c>null</c>.</summary>
     public static Message? RestartIfHung(FleetData fleet, string server) =>
@@ -137,6 +145,13 @@ internal static class CheckFindings
 
     /// <summary>Whether a failure is older than any that a restart causes.</summary>
     public static bool HasLasted(CheckResult failure, long nowUnixMs) => Math.Abs(nowUnixMs - failure.SinceUnixMs) >= GraceMs;
+
+    private static FindingKind KindOf(CheckFault fault) =>
+        fault.Stage is CheckStage.Dns or CheckStage.Egress ? FindingKind.Egress
+        : fault.Stage is not CheckStage.Certificate ? FindingKind.Checks
+        : fault.Detail.Contains(" expired ", StringComparison.Ordinal) || fault.Detail.Contains("clock", StringComparison.Ordinal)
+            ? FindingKind.Validity
+        : FindingKind.Trust;
 
     // No other request fails in an advisory way.
     private static bool IsRequestOfReserve(CheckResult result) => result is { IsFailure: true, IsRequest: true, IsAdvisory: true };

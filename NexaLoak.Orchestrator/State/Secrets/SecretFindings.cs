@@ -6,10 +6,6 @@ namespace NexaLoak.Orchestrator.Fleet.Secrets;
 /// <summary>Finds that the leader cannot read the secrets, and has no voter to transfer its leadership to.</summary>
 internal static class SecretFindings
 {
-    /// <summary>Whether a server lacks the state key, and the leader has none to give it.</summary>
-    public static bool IsLockedOut(FleetData fleet, NodeView view, string server) =>
-        LacksKey(fleet, server) && LacksKey(fleet, view.Leader);
-
     /// <summary>The finding, if any. A transfer that is possible and keeps failing shows as a degraded controller.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
@@ -31,7 +27,7 @@ internal static class SecretFindings
                     Remedy(fleet, holders),
                     Message.Of("restore_for_secrets", $"If the key is lost, restore a backup with 'nexaloak backup restore'.")
                 )
-            );
+            ).As(FindingKind.SecretsKey);
         }
     }
 

@@ -17,6 +17,9 @@ internal sealed record VpnReport(VpnServiceState State, string Engine, ulong Doc
     /// <summary>The last exit of a running engine that the node did not ask for; <c>null</c> for none.</summary>
     public (long UnixMs, string Reason)? LastCrash { get; init; }
 
+    /// <summary>The reason of its last exit, until it runs steadily. An engine that cannot start also runs for a moment.</summary>
+    public string RecentExit { get; init; } = "";
+
     /// <summary>Why the running engine would not start again; empty if it would.</summary>
     public string RestartError { get; init; } = "";
 

@@ -150,7 +150,7 @@ public sealed class AlertControllerTests
         var plans = new AlertPlanReader(secrets, log.State, new AlertDocument([]), NullLogger<AlertPlanReader>.Instance);
         return new AlertController(
             raft, log.State, new FleetProposer(raft, time), reader, plans,
-            new Messenger(self, log.State, time, NullLogger<Messenger>.Instance), new NoCertificate(), time,
+            new Messenger(self, log.State, time, NullLogger<Messenger>.Instance), time,
             NullLogger<AlertController>.Instance);
     }
 
@@ -164,10 +164,5 @@ public sealed class AlertControllerTests
         webhook.Run(async context => heard.Enqueue((await JsonDocument.ParseAsync(context.Request.Body)).RootElement.GetProperty("text").GetString()!));
         await webhook.StartAsync();
         return webhook;
-    }
-
-    private sealed class NoCertificate : IDomainCertificate
-    {
-        public string Pem => "";
     }
 }

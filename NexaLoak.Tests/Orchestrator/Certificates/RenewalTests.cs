@@ -238,13 +238,16 @@ internal sealed class RenewalTests : CertificateFleet
     [TestCase(160, 26, true)]
     [TestCase(90 * 24, 8 * 24, false)]
     [TestCase(90 * 24, 6 * 24, true)]
-    public void The_expiry_alert_suits_the_lifetime(int lifetimeHours, int hoursLeft, bool isRaised) =>
+    public void The_expiry_alert_suits_the_lifetime(int lifetimeHours, int hoursLeft, bool isRaised)
+    {
+        long end = Now.AddHours(hoursLeft).ToUnixTimeMilliseconds();
+        var served = new ServedCertificate(CertificateOrigin.Domain, ["vpn.example.com"], end, lifetimeHours * 3_600_000L);
+
         Assert.That(
-            Alarms
-                .Of(Fleet, ViewAt(Now), Now.AddHours(hoursLeft).ToUnixTimeMilliseconds(), lifetimeHours * 3_600_000L)
-                .Any(alarm => alarm.Key == "certificate"),
+            Alarms.Of(Fleet, ViewAt(Now) with { Certificates = [served] }).Any(alarm => alarm.Key == "certificate"),
             Is.EqualTo(isRaised)
         );
+    }
 
     private static NodeView ViewAt(DateTimeOffset time) =>
         new()
@@ -256,7 +259,7 @@ internal sealed class RenewalTests : CertificateFleet
         };
 
     private string[] AlertsAt(DateTimeOffset time) =>
-        [.. Alarms.Of(Fleet, ViewAt(time), 0).Select(alarm => alarm.Text).Where(text => text.Contains("certif", StringComparison.Ordinal))];
+        [.. Alarms.Of(Fleet, ViewAt(time)).Select(alarm => alarm.Text).Where(text => text.Contains("certif", StringComparison.Ordinal))];
 
     private string? Begin(TimeSpan age)
     {

@@ -63,7 +63,7 @@ internal sealed class ServedCertificateTests
         (FleetData fleet, NodeView view) = Look(ConfigWith(ItemOf(IssuedByCa.Create(Address, 24)), Fleets));
 
         Assert.That(
-            Alarms.Of(fleet, view, 0).Select(alarm => alarm.Text),
+            Alarms.Of(fleet, view).Select(alarm => alarm.Text),
             Has.One.StartWith($"The certificate for {Address} expires")
                 .And.One.Contains("the subscription URLs on port 2096, the links of vision")
                 .And.One.Contains("'nexaloak dns certificate follow'")
@@ -110,10 +110,7 @@ internal sealed class ServedCertificateTests
 
         Assert.That(Findings.All(fleet, view, []).Select(finding => finding.Headline), Has.One.Contains("for vpn.example.com expires"));
         Assert.That(
-            Alarms
-                .Of(fleet, view, view.Certificates[0].ExpiresUnixMs)
-                .Where(alarm => alarm.Text.Contains("certificate"))
-                .Select(one => one.Key),
+            Alarms.Of(fleet, view).Where(alarm => alarm.Text.Contains("certificate")).Select(one => one.Key),
             Is.EqualTo(["certificate"])
         );
     }

@@ -127,11 +127,7 @@ internal sealed class ClockFleetTests
         from node in nodes
         let status = node.GetRequiredService<IRaft>().Status
         where status.Role == Role.Leader
-        from alarm in Alarms.Of(
-            node.GetRequiredService<FleetState>().View.Fleet,
-            node.GetRequiredService<StatusReader>().Look(status),
-            certificateEndsUnixMs: 0
-        )
+        from alarm in Alarms.Of(node.GetRequiredService<FleetState>().View.Fleet, node.GetRequiredService<StatusReader>().Look(status))
         select alarm;
 
     private static bool IsConfirmed(IServiceProvider node) => node.GetRequiredService<FleetClock>().Setting is { IsConfirmed: true };

@@ -80,7 +80,7 @@ public sealed class ZoneStatusTests
                 Members = ImmutableSortedDictionary<ulong, string>.Empty,
                 NowUnixMs = 0,
             };
-            IEnumerable<string> texts = Alarms.Of(log.State.View.Fleet, view, 0).Select(alarm => alarm.Text);
+            IEnumerable<string> texts = Alarms.Of(log.State.View.Fleet, view).Select(alarm => alarm.Text);
             return string.Concat(texts.Where(text => text.Contains("zone", StringComparison.Ordinal)));
         }
     }

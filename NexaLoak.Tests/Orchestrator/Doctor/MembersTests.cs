@@ -25,13 +25,13 @@ internal sealed class MembersTests
         await fleet.CrashAsync(3);
         await SaysAsync(1, "wrong", $"n3 can't be reached at {fleet.AddressOf(3)}:");
         await fleet.CrashAsync(4);
-        await SaysAsync(1, "wrong", "The exit node n4 does not connect");
+        await SaysAsync(1, "wrong", "n3 and n4 have crashed", check: "status");
 
-        Task SaysAsync(int server, string state, string text) =>
+        Task SaysAsync(int server, string state, string text, string check = "members") =>
             Eventually.HoldsAsync(
                 async () =>
                     (await ProgramRun.RunAsync("doctor", "--config", fleet.FolderOf(server))).Output.Any(line =>
-                        line.StartsWith($"{state, -7}members      {text}", StringComparison.Ordinal)
+                        line.StartsWith($"{state, -7}{check, -13}{text}", StringComparison.Ordinal)
                     ),
                 $"n{server} says: {text}"
             );

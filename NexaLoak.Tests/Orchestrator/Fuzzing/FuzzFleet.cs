@@ -88,7 +88,7 @@ internal sealed class FuzzFleet : IDisposable
         Fuzzer.Require(FleetSnapshotCodec.Encode(FleetSnapshotCodec.Decode(snapshot)).Equals(snapshot), "a snapshot restores the state");
         _ = JsonSerializer.Serialize(_status.Read(), ApiJson.Default.NodeStatus);
         _ = new LiveReader(Self, _status, Raft, State).Read();
-        _ = Alarms.Of(fleet, _status.Look(Raft.Status), 0);
+        _ = Alarms.Of(fleet, _status.Look(Raft.Status));
         _ = (MeshTable.Of(fleet), MeshMapping.ToResponse(fleet), TrafficText.Describe(fleet, Now), TrafficText.ToJson(fleet, Now).ToList());
         _ = (BanJudge.Judge(fleet, new BanRules(), Now), RelayPlanner.Plan(fleet, Now));
         _ = VpnRolloutPlanner.Next(fleet, _ => TimeSpan.Zero, nowUnixMs: 0);

@@ -61,7 +61,7 @@ internal sealed class CheckDetectionTests
             IsFresh = true,
         };
 
-    private string Alerts => string.Join('\n', Alarms.Of(Fleet, View, 0).Select(alarm => alarm.Text));
+    private string Alerts => string.Join('\n', Alarms.Of(Fleet, View).Select(alarm => alarm.Text));
 
     [SetUp]
     public void Start()
@@ -109,7 +109,7 @@ internal sealed class CheckDetectionTests
 
         await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
         Assert.That(Findings.All(Fleet, View, ServerReview.Fresh(Fleet, View))[0].Headline, Does.Contain("n4 fails the egress check"));
-        Assert.That(Alerts, Does.Contain("n4 fails a check: egress: no data comes back from first.test (inbound users)."));
+        Assert.That(Alerts, Does.Contain("n4 fails the egress check. On n4, no data comes back from first.test (inbound users)."));
         Assert.That(Extract.For(Fleet, "n4").Checks.Keys, Is.EqualTo(["n4"]));
 
         Report(4, Passed);
@@ -128,10 +128,9 @@ internal sealed class CheckDetectionTests
 
         ImmutableArray<Verdict> findings = Findings.All(fleet, View, ServerReview.Fresh(fleet, View));
 
-        Assert.That(findings.Select(finding => finding.You), Has.Exactly(isExplained ? 0 : 1).Contains("firewall of n4"));
         Assert.That(
-            findings.Select(finding => finding.Doing),
-            Has.Exactly(isExplained ? 1 : 0).EndsWith("Likely effects: n4 fails the egress check.")
+            findings.Single(finding => finding.Headline == "n4 fails the egress check").Cause?.Headline,
+            Is.EqualTo(isExplained ? "The disk of n4 is nearly full" : null)
         );
     }
 
@@ -140,18 +139,15 @@ internal sealed class CheckDetectionTests
     {
         NodeView full = View with
         {
-            IsDiskFull = true,
-            Trouble = "The disk is nearly full.",
+            DiskFreeMib = 1,
             Vpn = View.Vpn with { DocumentError = "No space left on device." },
             Degraded = View.Degraded.Add("FirewallController", 1),
         };
         ImmutableArray<ServerSummary> servers = ServerReview.Fresh(Fleet, View);
 
-        Verdict added = Findings.All(Fleet, full, servers).Except(Findings.All(Fleet, View, servers)).Single();
-
         Assert.That(
-            added.Doing,
-            Is.EqualTo("The disk is nearly full. Likely effects: n1 cannot use the latest VPN config; n1 is degraded.")
+            Findings.All(Fleet, full, servers).Where(one => one.Cause?.Kind == FindingKind.Disk).Select(one => one.Headline),
+            Is.EqualTo(["n1 cannot use the latest VPN config", "n1 is degraded"])
         );
     }
 
@@ -296,7 +292,10 @@ internal sealed class CheckDetectionTests
         await AddUserAsync("anna");
         Confirm(others);
         await _time.AdvanceUntilAsync(() => Out.SequenceEqual([$"n{stalled}"]), "it leaves");
-        Assert.That(Alerts, Does.Contain($"n{stalled} fails a check: update: the node has not confirmed the latest user change."));
+        Assert.That(
+            Alerts,
+            Does.Contain($"n{stalled} fails the update check. On n{stalled}, the node has not confirmed the latest user change.")
+        );
 
         await AddUserAsync("bert");
         Confirm(others);

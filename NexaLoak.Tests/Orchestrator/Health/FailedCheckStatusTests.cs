@@ -38,7 +38,7 @@ internal sealed class FailedCheckStatusTests
         );
         Assert.That(summary.Servers.Select(server => server.Why), Has.All.StartWith($"failed check: {failure.Fault}"));
         Assert.That(summary.Verdict.Headline, Does.Contain("fails on all servers"));
-        Assert.That(Alarms.Of(fleet, View, 0).Select(alarm => alarm.Key), Has.None.StartWith("server/"), "one alert covers them all");
+        Assert.That(Alarms.Of(fleet, View).Select(alarm => alarm.Key), Has.None.StartWith("server/"), "one alert covers them all");
     }
 
     [Test]

@@ -35,7 +35,7 @@ internal sealed class TrafficCollapseTests
         Verdict finding = FleetSummary.Of(restored, view).Problems.Single(problem => problem.Code == FindingCodes.TrafficCollapsed);
         Assert.That(finding.Level, Is.EqualTo(VerdictLevel.NeedsYou));
         Assert.That(
-            Alarms.Of(restored, view, 0).Select(alarm => alarm.Text),
+            Alarms.Of(restored, view).Select(alarm => alarm.Text),
             Has.One.Contains("usual traffic has collapsed").And.Contains("nexaloak vpn rollback").And.Contains("blocked")
         );
 

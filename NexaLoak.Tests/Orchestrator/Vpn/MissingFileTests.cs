@@ -30,6 +30,6 @@ public sealed class MissingFileTests
         NodeView view = RolloutLog.LeaderView;
         string remedy = $"{Path.Combine(server.Folder, "reality.key")} is missing, and the VPN config references it. Copy it there";
         Assert.That(FleetSummary.Of(fleet, view).Verdict.You, Does.Contain(remedy).And.Not.Contain("Restart the VPN service"));
-        Assert.That(Alarms.Of(fleet, view, 0).Single(alarm => alarm.Server == "n3").Text, Does.Contain(remedy));
+        Assert.That(Alarms.Of(fleet, view).Single(alarm => alarm.Server == "n3").Text, Does.Contain(remedy));
     }
 }

@@ -76,7 +76,27 @@ public sealed class StoppedServiceTests
 
         FleetSummary summary = FleetSummary.Of(log.State.View.Fleet with { Domain = new(1, "too few serve", "") }, RolloutLog.LeaderView);
 
-        Assert.That(summary.Problems.Any(finding => finding.Problem.Code == "dns_suspended"), Is.EqualTo(!answers));
+        Assert.That(summary.Problems.Single(finding => finding.Problem.Code == "dns_suspended").Cause, Is.SameAs(summary.Problems[0]));
+        Assert.That(summary.Verdict.Level, Is.EqualTo(answers ? VerdictLevel.Handled : VerdictLevel.NeedsYou));
+    }
+
+    [TestCase(19_000, "Handled: ")]
+    [TestCase(20_000, "NeedsYou: The engine of n3 works, but port 443 is closed.")]
+    public void An_engine_that_passes_its_own_checks_needs_no_restart(long ageMs, string expected)
+    {
+        FakeLog log = RolloutLog.Create(3);
+        CheckResult[] passed = [new("", CheckResult.Engine), new("main", "http://first.test/")];
+        log.Require(new Command { ReportChecks = new() { Results = { passed.Select(result => result.ToRecord()) } } }, proposer: 3);
+        log.Require(FleetBuilder.Observe(3, isUp: false), proposer: 1);
+        log.Require(FleetBuilder.Observe(3, isUp: false), proposer: 2);
+        log.Require(FleetBuilder.JudgeService(3, isDown: true));
+        FleetData fleet = log.State.View.Fleet;
+
+        Verdict verdict = FleetSummary
+            .Of(fleet, RolloutLog.LeaderView with { NowUnixMs = fleet.Services["n3"].SinceUnixMs + ageMs })
+            .Verdict;
+
+        Assert.That($"{verdict.Level}: {verdict.You}", Does.StartWith(expected));
     }
 
     [TestCase(7_000, "Handled: The VPN service of n4 is starting")]

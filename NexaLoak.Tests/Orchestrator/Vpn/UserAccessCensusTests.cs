@@ -42,7 +42,7 @@ internal sealed class UserAccessCensusTests
         Verdict verdict = FleetSummary.Of(fleet, view).Verdict;
         Assert.That(verdict.Level, Is.EqualTo(VerdictLevel.NeedsYou));
         Assert.That(verdict.Doing, Does.Contain("no entry for 2 active users").And.Contain("only users in premium"));
-        Assert.That(Alarms.Of(fleet, view, 0).Select(alarm => alarm.Text), Has.One.Contain("active users without a link"));
+        Assert.That(Alarms.Of(fleet, view).Select(alarm => alarm.Text), Has.One.Contain("active users without a link"));
         Assert.That(census.AddToView(View, Accepting("${user}", version: 2) with { Users = users }).UsersWithoutLink.Count, Is.Zero);
     }
 

@@ -68,6 +68,10 @@ internal sealed class FleetRun
         while (_world.Violation is null && (_world.Now.TotalDays < _world.Scenario.Days || _world.NextEvent is not null))
         {
             Step();
+            if (_world.Now >= _world.Scenario.EndsAt)
+            {
+                return;
+            }
         }
 
         // A fleet that has recovered must also still react.

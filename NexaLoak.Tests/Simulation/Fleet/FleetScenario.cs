@@ -50,6 +50,9 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
     /// <summary>How many spare voters the operator keeps admitted. With four, the fleet grows to five voters.</summary>
     public int Spares { get; init; } = 2;
 
+    /// <summary>Ends the run early, without the final faults.</summary>
+    public TimeSpan? EndsAt { get; init; }
+
     public IReadOnlyList<Fault> Faults { get; init; } = [];
 
     /// <summary>Draws episodes of overlapping faults, days apart. Each seed uses a random half of the kinds.</summary>

@@ -68,7 +68,7 @@ internal sealed class LeakSimulationTests
             Members = ImmutableSortedDictionary<ulong, string>.Empty,
             NowUnixMs = fleet.World.UnixMs,
         };
-        Assert.That(Alarms.Of(fleet.Fleet, view, 0).Select(alarm => alarm.Key), Does.Contain("quarantine"));
+        Assert.That(Alarms.Of(fleet.Fleet, view).Select(alarm => alarm.Key), Does.Contain("quarantine"));
 
         // The search may have used the quarantine server's half of the day's addresses.
         fleet.Run(TimeSpan.FromHours(28));

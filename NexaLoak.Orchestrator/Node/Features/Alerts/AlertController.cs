@@ -14,7 +14,7 @@ namespace NexaLoak.Orchestrator.Features.Alerts;
 /// </summary>
 internal sealed class AlertController(
     IRaft raft, FleetState state, FleetProposer proposer, StatusReader reader, AlertPlanReader plans, Messenger messenger,
-    IDomainCertificate certificate, TimeProvider time, ILogger<AlertController> logger)
+    TimeProvider time, ILogger<AlertController> logger)
     : LeaderController(raft, time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -59,7 +59,7 @@ internal sealed class AlertController(
     {
         FleetData fleet = state.View.Fleet;
         long now = proposer.NowUnixMs;
-        IReadOnlyList<Alarm> alarms = Alarms.Of(fleet, reader.Look(Raft.Status), certificate.EndsUnixMs(), certificate.LifetimeMs());
+        IReadOnlyList<Alarm> alarms = Alarms.Of(fleet, reader.Look(Raft.Status));
         foreach (Alarm alarm in alarms)
         {
             _seen.TryAdd(alarm.Key, now);

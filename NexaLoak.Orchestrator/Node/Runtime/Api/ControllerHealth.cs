@@ -55,6 +55,13 @@ internal sealed class ControllerHealth(TimeProvider time)
         private set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>The last crash of the program that it supervises; <c>null</c> before the first.</summary>
+    public ProgramCrash? LastCrash
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Records a failure.</summary>
     /// <returns>The delay before the retry: 1 s, doubled with each failure of a series up to 30 s.</returns>
     public TimeSpan Fail(Exception error)

@@ -18,6 +18,9 @@ internal sealed class ControllerRegistry
             .Where(controller => controller.Since is not null)
             .ToImmutableSortedDictionary(one => one.Name, one => one.Since!.Value.ToUnixTimeMilliseconds(), StringComparer.Ordinal);
 
+    /// <summary>The latest crash of any supervised program; <c>null</c> before the first.</summary>
+    public ProgramCrash? LastCrash => All.Values.Select(health => health.LastCrash).MaxBy(crash => crash?.UnixMs);
+
     /// <summary>Adds a controller.</summary>
     public void Add(string name, ControllerHealth health) => ImmutableInterlocked.Update(ref _all, all => all.Add(name, health));
 }

@@ -9,7 +9,7 @@ internal sealed class DataDisk(string folder, Func<long> readFreeBytes)
 {
     // The log grows by files of 16 MiB, and by default a snapshot is due after as much. So the first is room for days of a fleet's life, the second for little
     // more than the next snapshot and the file behind it.
-    private const long LowBytes = 256L << 20;
+    private const long LowBytes = (long)DiskFindings.LowMib << 20;
     private const long FullBytes = 64L << 20;
 
     /// <summary>What to tell the operator; <c>null</c> while there is room.</summary>
@@ -18,8 +18,8 @@ internal sealed class DataDisk(string folder, Func<long> readFreeBytes)
     /// <summary>The same once the node may stop at any moment; <c>null</c> before.</summary>
     public string? Danger => Judge(FullBytes);
 
-    /// <summary>Whether writes are likely to fail already.</summary>
-    public bool IsFull => Judge((long)FullDisks.LimitMib << 20) is not null;
+    /// <summary>The free space, at least 1; 0 if the directory cannot be accessed, which <see cref="Trouble"/> then says.</summary>
+    public uint FreeMib => Judge(limit: 0) is null ? (uint)Math.Clamp(readFreeBytes() >> 20, 1, uint.MaxValue) : 0;
 
     /// <summary>How much room is left.</summary>
     public long ReadFreeBytes() => readFreeBytes();

@@ -14,7 +14,7 @@ internal sealed record LiveStatus
     /// <summary>Who has to act, and why.</summary>
     public required VerdictStatus Verdict { get; init; }
 
-    /// <summary>The findings that the verdict sums up, the most severe first.</summary>
+    /// <summary>The causes that the verdict sums up, the most severe first, then their effects.</summary>
     public IReadOnlyList<VerdictStatus> Problems { get; init; } = [];
 
     /// <summary>What is unprotected.</summary>

@@ -62,7 +62,7 @@ internal sealed record NodeStatus
     /// <summary>Who has to act, and why; <c>null</c> from versions that do not say.</summary>
     public VerdictStatus? Verdict { get; init; }
 
-    /// <summary>The problems that the verdict sums up, the gravest first; <c>null</c> from versions that do not say.</summary>
+    /// <summary>The causes, the gravest first, and then their effects; <c>null</c> from versions that do not say.</summary>
     public IReadOnlyList<VerdictStatus>? Problems { get; init; }
 
     /// <summary>What is unprotected; <c>null</c> from versions that do not say.</summary>

@@ -115,7 +115,7 @@ internal sealed class StatusReader(
             IsFresh = status.IsReady,
             LeaderHeardUnixMs = status.SinceLeaderContact is { } silence ? Steady(now - (long)silence.TotalMilliseconds) : 0,
             Trouble = OwnTrouble(status),
-            IsDiskFull = disk.IsFull,
+            DiskFreeMib = disk.FreeMib,
             Degraded = controllers.Degraded,
             Sightings = sightings.Newest,
             Vpn = vpn.Report,
@@ -137,6 +137,7 @@ internal sealed class StatusReader(
         verdict.Headline, Moment(verdict.SinceUnixMs), verdict.Doing, verdict.You, verdict.Code)
     {
         Messages = new VerdictMessages(verdict.Problem, verdict.Action, verdict.Remedy),
+        AbsorbedBy = verdict.Cause?.Headline,
     };
 
     /// <summary>The servers as the API words them.</summary>
@@ -262,7 +263,8 @@ internal sealed class StatusReader(
         bool onlyWaits = health.State == RaftHealthState.Degraded && (status.Leader.IsNone || !status.IsReady)
             && status is { IsStorageStalled: false, IsStateMachineStalled: false, IsStateDisputed: false, IdentityConflict: null }
             && status.SnapshotFailures == 0 && status.AppliedIndex >= status.CommitIndex;
-        return Joined(onlyWaits ? null : RaftAdvice.Of(health), disk.Trouble, DnsTrouble(), vpn.Report.HostError);
+        return Joined(
+            onlyWaits ? null : RaftAdvice.Of(health), disk.FreeMib == 0 ? disk.Trouble : null, DnsTrouble(), vpn.Report.HostError);
     }
 
     // When the leader fails too, the domain's own status reports it.

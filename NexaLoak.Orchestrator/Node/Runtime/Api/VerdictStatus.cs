@@ -11,6 +11,9 @@ internal sealed record VerdictStatus(string Level, string Headline, DateTimeOffs
 {
     /// <summary>The three texts for translation; <c>null</c> from an earlier version.</summary>
     public VerdictMessages? Messages { get; init; }
+
+    /// <summary>The headline of the cause if this problem is only its effect; otherwise <c>null</c>.</summary>
+    public string? AbsorbedBy { get; init; }
 }
 
 /// <summary>The texts of a <see cref="VerdictStatus"/>, with codes and arguments.</summary>

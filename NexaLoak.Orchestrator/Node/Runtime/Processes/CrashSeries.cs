@@ -18,6 +18,7 @@ internal sealed class CrashSeries(string title, ControllerHealth health, TimePro
     {
         lock (_lock)
         {
+            health.LastCrash = new ProgramCrash(time.GetUtcNow().ToUnixTimeMilliseconds(), $"{title} failed: {reason}");
             _expiry?.Dispose();
             _expiry = time.CreateTimer(_ => Reset(), null, MaxGap, Timeout.InfiniteTimeSpan);
             if (++_crashes >= MinCrashes)

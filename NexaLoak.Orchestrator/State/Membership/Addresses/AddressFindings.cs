@@ -74,11 +74,10 @@ internal static class AddressFindings
     public static IEnumerable<Verdict> WithHint(FleetData fleet, IEnumerable<Verdict> findings)
     {
         List<Verdict> all = [.. findings];
-        bool hasHungEngine = fleet.Nodes.Keys.Any(server => CheckFindings.RestartIfHung(fleet, server) is not null);
         int first = all.FindIndex(finding =>
             finding.Level == VerdictLevel.NeedsYou
             && Symptoms.Contains(finding.Problem.Code)
-            && !(hasHungEngine && finding.Problem.Code == "vpn_down")
+            && !(finding.Kind is FindingKind.Service && finding.Servers.All(IsExplained))
         );
 
         // An exit node behind NAT connects again from its new address, and is then tested in vain at the old one.
@@ -102,5 +101,8 @@ internal static class AddressFindings
         }
 
         return all;
+
+        bool IsExplained(string server) =>
+            fleet.Services.GetValueOrDefault(server) is { IsStopped: true } || CheckFindings.RestartIfHung(fleet, server) is not null;
     }
 }

@@ -12,8 +12,11 @@ internal sealed record Alarm(string Key, string Server, string Text)
     /// <summary>The servers that such a problem names.</summary>
     public IReadOnlyList<string> Subjects { get; init; } = [];
 
-    /// <summary>Whether this is an earlier alarm's problem in other words.</summary>
+    /// <summary>The keys of its effects.</summary>
+    public IReadOnlyList<string> Absorbs { get; init; } = [];
+
+    /// <summary>Whether this is an earlier alarm's cause, or its problem in other words.</summary>
     public bool Continues(Alarm earlier) =>
-        Topic is not null && Topic == earlier.Topic
-        && (Subjects.Count == 0 || earlier.Subjects.Count == 0 || Subjects.Intersect(earlier.Subjects).Any());
+        Absorbs.Contains(earlier.Key) || (Topic is not null && Topic == earlier.Topic
+            && (Subjects.Count == 0 || earlier.Subjects.Count == 0 || Subjects.Intersect(earlier.Subjects).Any()));
 }

@@ -1,38 +1,32 @@
 using System.Collections.Immutable;
-using NexaLoak.Orchestrator.Fleet.Health;
-using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 /// <summary>Finds what an operator wants to be told of without asking: a pure function.</summary>
 internal static class Alarms
 {
-    private const uint LeastDiskMib = 256;
-
-    /// <summary>The troubles of now, each with a key that stays the same as long as it goes on.</summary>
-    /// <param name="fleet">The state.</param>
-    /// <param name="view">The leader's view.</param>
-    /// <param name="certificateEndsUnixMs">When the domain's certificate ends; 0 for none.</param>
-    /// <param name="certificateLifetimeMs">Its lifetime; 0 if it is unknown.</param>
-    public static IReadOnlyList<Alarm> Of(FleetData fleet, NodeView view, long certificateEndsUnixMs, long certificateLifetimeMs = 0)
+    /// <summary>The causes that need the operator, each with a key that stays the same as long as it goes on.</summary>
+    public static IReadOnlyList<Alarm> Of(FleetData fleet, NodeView view)
     {
+        // Each server's outage has its own alert, which can be muted. Outages and bans are sent also while the fleet handles them.
         ImmutableArray<ServerSummary> servers = ServerReview.Fresh(fleet, view);
+        var outages = servers
+            .SelectMany(server => ServerFindings.Of(fleet, view, [server]).Take(1), (server, finding) => (server, finding))
+            .Where(one => one.server.State != ServerState.New || one.finding.Level == VerdictLevel.NeedsYou)
+            .ToDictionary(one => one.finding.Headline, one => one.finding);
+        ImmutableArray<Verdict> findings = RootCauses.Mark([.. outages.Values, .. Findings.Beside(fleet, view, servers)]);
+        Alarm[] causes =
+        [
+            .. findings.Where(one => one.Cause is null && IsAlerted(one))
+                .DistinctBy(KeyOf)
+                .Select(cause => OfFinding(fleet, KeyOf(cause), cause) with
+                {
+                    Absorbs = [.. findings.Where(effect => ReferenceEquals(effect.Cause, cause)).Select(KeyOf)],
+                }),
+        ];
         return
         [
-            .. servers.Select(server => (server.Name, server.State, Text: Describe(fleet, view, server)))
-                .Where(server => server.Text is not null)
-                .Select(server => new Alarm($"server/{server.Name}", server.Name, server.Text!)
-                {
-                    Topic = server.State == ServerState.Banned ? "servers_banned" : null,
-                    Subjects = [server.Name],
-                }),
-            .. fleet.Vitals.Where(server => server.Value.DiskFreeMib is > 0 and < LeastDiskMib).Select(server => Full(server.Key, server.Value)),
-            .. certificateEndsUnixMs != 0
-                && certificateEndsUnixMs - view.NowUnixMs < DomainHealthFindings.ExpiryWarningMs(certificateLifetimeMs)
-                ? [new Alarm("certificate", "",
-                    $"The domain's certificate expires {Words.Moment(certificateEndsUnixMs)}, and was not renewed. "
-                        + "'nexaloak dns certificate' shows why.")]
-                : (Alarm[])[],
+            .. causes,
             .. fleet.Containment.Rulings.Values.Any(ruling => ruling.Kind == Protos.RulingKind.QuarantinedByFleet)
                 ? [new Alarm("quarantine", "", "The fleet has quarantined a user. "
                     + "'nexaloak bans containment suspects' shows the evidence.")]
@@ -40,15 +34,25 @@ internal static class Alarms
             .. SpareFindings.Advise(fleet, view).Where(advice => !fleet.Alerts.Dismissed.Contains(advice.Id))
                 .Select(advice => new Alarm($"advice/{advice.Id}", "", advice.Text.Text)),
             .. SpareAddressFindings.RecentMoves(fleet, view.NowUnixMs),
-            .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)
-                .Select(finding => OfFinding(fleet, finding)),
         ];
+
+        bool IsAlerted(Verdict cause) =>
+            cause.Level == VerdictLevel.NeedsYou || cause.Problem.Code == "servers_banned" || outages.ContainsKey(cause.Headline);
+
+        string KeyOf(Verdict finding) => outages.ContainsKey(finding.Headline) ? $"server/{finding.Servers[0]}"
+            : finding.Kind is FindingKind.Certificate ? "certificate"
+            : $"fleet/{FleetRules.ToText(finding.Headline, FleetLimits.TextLength / 2)}";
     }
 
-    private static Alarm OfFinding(FleetData fleet, Verdict finding) => new(
-        $"fleet/{FleetRules.ToText(finding.Headline, FleetLimits.TextLength / 2)}",
-        "",
-        $"{Words.Sentence(finding.Headline)} {finding.You}")
+    // The remedies of these kinds refer to an error in the action.
+    private static Alarm OfFinding(FleetData fleet, string key, Verdict finding) => new(
+        key,
+        finding is { Servers: [var server], Kind: not (FindingKind.DnsUnreachable or FindingKind.DnsProvider) } ? server : "",
+        Message.Join(" ",
+            Words.Sentence(finding.Headline),
+            finding.Kind is FindingKind.Node or FindingKind.Host or FindingKind.Egress or FindingKind.Checks
+                ? finding.Doing : "",
+            finding.You).Text)
     {
         Topic = TopicOf(finding.Problem),
         Subjects = [.. finding.Headline.Split(' ', ',', ':').Where(fleet.Nodes.ContainsKey)],
@@ -59,21 +63,5 @@ internal static class Alarms
         "overdue" => TopicOf(problem.Args!["problem"]),
         "ban_suspected" or "network_blocked" or "path_observed" or "blocked_for_some" => "servers_banned",
         var code => code,
-    };
-
-    private static Alarm Full(string server, ServerVitals vitals) =>
-        new($"disk/{server}", server, $"The disk of {server} is nearly full: {vitals.DiskFreeMib} MiB are free. The node stops when it can't write.");
-
-    private static string? Describe(FleetData fleet, NodeView view, ServerSummary server) => server.State switch
-    {
-        ServerState.Crashed => $"{server.Name} has crashed.",
-        ServerState.Down when CheckFindings.FaultOf(fleet, server.Name) is { } fault => $"{server.Name} fails a check: {fault}.",
-        ServerState.Down => $"The VPN service of {server.Name} is down. {VpnFindings.ConfigErrorOf(fleet, view, server.Name)}".TrimEnd(),
-        ServerState.Silent => $"The fleet has lost contact with {server.Name}.",
-        ServerState.Banned when fleet.Bans.Bans.GetValueOrDefault(server.Name) is { } ban =>
-            $"{server.Name} is banned: {ban.Describe()}. The cause is {Bans.Remedy.For(ban.Cause).Cause}.",
-        ServerState.New when !fleet.Machines.IsTested(server.Name)
-            && ServerFindings.Tested(fleet, view, [server]) is { Level: VerdictLevel.NeedsYou } stuck => $"{stuck.Headline}. {stuck.You}",
-        _ => null,
     };
 }

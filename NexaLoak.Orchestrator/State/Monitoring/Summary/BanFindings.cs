@@ -30,7 +30,8 @@ internal static class BanFindings
         [
             .. bans.Where(one => one.Ban.State == BanState.Standing)
                 .GroupBy(one => (one.Ban.Cause, one.Ban.Networks.IsEmpty, IsHandled: IsHandled(fleet, one.Node, one.Ban, nowUnixMs)))
-                .Select(group => Banned(fleet, [.. group], group.Key.IsHandled, nowUnixMs)),
+                .Select(group => Banned(fleet, [.. group], group.Key.IsHandled, nowUnixMs)
+                    .As(FindingKind.Independent, group.Select(one => one.Node.Name))),
             .. bans.Where(one => one.Ban.State == BanState.Held)
                 .GroupBy(one => (one.Ban.Cause, one.Ban.HeldBecause))
                 .Select(group => Held(fleet, [.. group], nowUnixMs)),

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -20,14 +19,17 @@ internal static class CertificateFindings
 
     /// <summary>The findings on those that are not the domain's.</summary>
     public static IEnumerable<Verdict> Of(NodeView view) =>
-        view.Certificates.Where(one => one.Origin != CertificateOrigin.Domain).Select(one => Evaluate(one, view)).OfType<Verdict>();
+        view
+            .Certificates.Where(one => one.Origin != CertificateOrigin.Domain)
+            .Select(one => Evaluate(one, view))
+            .OfType<Verdict>()
+            .Select(finding => finding.As(FindingKind.OwnCertificate));
 
-    /// <summary>The findings on the domain's, which have an alert of their own. A failing renewal is reported instead of them.</summary>
-    public static IEnumerable<Verdict> OfDomain(FleetData fleet, NodeView view) =>
+    /// <summary>The findings on the domain's.</summary>
+    public static IEnumerable<Verdict> OfDomain(NodeView view) =>
         from certificate in view.Certificates
         where certificate.Origin == CertificateOrigin.Domain
         where certificate.ExpiresUnixMs - view.NowUnixMs < DomainHealthFindings.ExpiryWarningMs(certificate.LifetimeMs)
-        where DomainHealth.FailedRenewals(fleet).Error.Length == 0
         select new Verdict(
             VerdictLevel.NeedsYou,
             Headline(certificate, view),
@@ -38,7 +40,7 @@ internal static class CertificateFindings
                 $"Get a new one with {Advised.IssueCertificate():issue}, or set your own with "
                     + $"{Advised.SetSecret(SecretNames.DomainTls):set}."
             )
-        );
+        ).As(FindingKind.Certificate);
 
     /// <summary>What stops working when a certificate expires.</summary>
     public static Message DependentsOf(ServedCertificate certificate) =>

@@ -8,6 +8,10 @@ internal static class ControllerFindings
 
     private const string EngineSupervisor = "EngineSupervisor";
     private const string NextStartCheck = "NextStartCheck";
+    private const string Site = "SiteSupervisor";
+    private const string Edge = "EdgeSupervisor";
+
+    private static readonly string[] DnsWriters = ["VoterDiscoveryController"];
 
     /// <summary>The degraded controllers, the asked node's first.</summary>
     public static IEnumerable<(string Server, string Controller, long SinceUnixMs)> Degraded(FleetData fleet, NodeView view) =>
@@ -19,85 +23,65 @@ internal static class ControllerFindings
             select (server.Key, controller.Key, controller.Value),
         ];
 
-    /// <summary>One finding for each server that has any, and one for each program that keeps failing.</summary>
+    /// <summary>One finding for each failing program, and one for the other controllers of each server.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
-        [.. FailingEngines(fleet, view), .. FailingRestarts(fleet, view), .. FailingPrograms(fleet, view), .. Retries(fleet, view)];
-
-    private static bool IsLive(FleetData fleet, NodeView view, string server) =>
-        server == view.Name || fleet.FindServer(server) is not { CrashedSince: not null };
-
-    // Its supervisor has already retried.
-    private static IEnumerable<Verdict> FailingEngines(FleetData fleet, NodeView view) =>
-        from controller in Degraded(fleet, view)
-        where controller.Controller == EngineSupervisor && IsLive(fleet, view, controller.Server)
-        select new Verdict(
-            VerdictLevel.NeedsYou,
-            Message.Of("engine_keeps_failing", $"The VPN engine of {controller.Server:server} keeps failing"),
-            controller.SinceUnixMs,
-            Message.Of("failure_disconnects", $"Each failure disconnects its users."),
-            controller.Server == view.Name && view.Vpn.LastCrash is { } crash
-                ? Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(crash.Reason):error}")
-                : Wait.SeeLog(controller.Server)
-        );
-
-    private static IEnumerable<Verdict> FailingRestarts(FleetData fleet, NodeView view) =>
-        from controller in Degraded(fleet, view)
-        where controller.Controller == NextStartCheck && IsLive(fleet, view, controller.Server)
-        select new Verdict(
-            VerdictLevel.NeedsYou,
-            Message.Of("engine_would_not_start", $"The VPN engine of {controller.Server:server} would not start again"),
-            controller.SinceUnixMs,
-            Message.Of("serves_until_restart", $"It serves until its next restart or a reboot, so do not restart it yet."),
-            controller.Server == view.Name && view.Vpn.RestartError is { Length: > 0 } cause
-                ? Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(cause):error}")
-                : Wait.SeeLog(controller.Server)
-        );
-
-    // These are also degraded by a single failed start, as after a reboot.
-    private static IEnumerable<Verdict> FailingPrograms(FleetData fleet, NodeView view) =>
-        from controller in Degraded(fleet, view)
-        let problem = ProgramProblem(controller.Controller, controller.Server)
-        where problem is not null && IsLive(fleet, view, controller.Server)
-        select new Wait(
-            problem,
-            controller.SinceUnixMs,
-            Message.Of(
-                "program_restarted",
-                $"It does not start, or has crashed repeatedly. The node restarts it, but connections fail meanwhile."
-            ),
-            PersistentAfterMs,
-            Wait.SeeLog(controller.Server)
-        )
+        from one in Degraded(fleet, view)
+        where one.Server == view.Name || fleet.FindServer(one.Server) is not { CrashedSince: not null }
+        let isProgram = one.Controller is EngineSupervisor or NextStartCheck or Site or Edge
+        group one by (one.Server, Program: isProgram ? one.Controller : "") into same
+        let server = same.Key.Server
+        let since = same.Min(one => one.SinceUnixMs)
+        select same.Key.Program switch
         {
-            OverdueProblem = problem,
-        }.At(view.NowUnixMs);
-
-    private static Message? ProgramProblem(string controller, string server) =>
-        controller switch
-        {
-            "SiteSupervisor" => Message.Of("site_fails", $"The site of {server:server} is failing"),
-            "EdgeSupervisor" => Message.Of("edge_fails", $"The edge proxy of {server:server} is failing"),
-            _ => null,
+            EngineSupervisor => new Verdict(
+                VerdictLevel.NeedsYou,
+                Message.Of("engine_keeps_failing", $"The VPN engine of {server:server} keeps failing"),
+                since,
+                Message.Of("failure_disconnects", $"Each failure disconnects its users."),
+                Fix(server, server == view.Name ? view.Vpn.LastCrash?.Reason : null)
+            ).As(FindingKind.Engine, server),
+            NextStartCheck => new Verdict(
+                VerdictLevel.NeedsYou,
+                Message.Of("engine_would_not_start", $"The VPN engine of {server:server} would not start again"),
+                since,
+                Message.Of("serves_until_restart", $"It serves until its next restart or a reboot, so do not restart it yet."),
+                Fix(server, EngineFaults.Of(fleet, view, server).NextStart)
+            ).As(FindingKind.Degraded, server),
+            Site => Restarted(Message.Of("site_fails", $"The site of {server:server} is failing"), server, since, view),
+            Edge => Restarted(Message.Of("edge_fails", $"The edge proxy of {server:server} is failing"), server, since, view),
+            _ => Retried(server, [.. same.Select(one => one.Controller)], since, view),
         };
 
-    private static IEnumerable<Verdict> Retries(FleetData fleet, NodeView view) =>
-        from controller in Degraded(fleet, view)
-        where controller.Controller is not (EngineSupervisor or NextStartCheck)
-        where ProgramProblem(controller.Controller, controller.Server) is null && IsLive(fleet, view, controller.Server)
-        group controller by controller.Server into server
-        let problem = Message.Of("server_degraded", $"{server.Key:server} is degraded")
-        select new Wait(
+    private static Message Fix(string server, string? cause) =>
+        cause is { Length: > 0 } ? Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(cause):error}") : Wait.SeeLog(server);
+
+    // These are also degraded by a single failed start, as after a reboot.
+    private static Verdict Restarted(Message problem, string server, long since, NodeView view) =>
+        new Wait(
             problem,
-            server.Min(controller => controller.SinceUnixMs),
+            since,
             Message.Of(
-                "controllers_retried",
-                $"{server.Key:server} keeps running and retries "
-                    + $"{Message.List([.. server.Select(controller => controller.Controller)]):controllers}."
+                "program_restarted",
+                $"It does not start, or has crashed repeatedly. " + $"The node restarts it, but connections fail meanwhile."
             ),
             PersistentAfterMs,
-            Wait.SeeLog(server.Key)
+            Wait.SeeLog(server)
         )
         {
             OverdueProblem = problem,
-        }.At(view.NowUnixMs);
+        }
+            .At(view.NowUnixMs)
+            .As(FindingKind.Program, server);
+
+    private static Verdict Retried(string server, string[] controllers, long since, NodeView view)
+    {
+        Message problem = Message.Of("server_degraded", $"{server:server} is degraded");
+        Message action = Message.Of(
+            "controllers_retried",
+            $"{server:server} keeps running and retries {Message.List(controllers):controllers}."
+        );
+        return new Wait(problem, since, action, PersistentAfterMs, Wait.SeeLog(server)) { OverdueProblem = problem }
+            .At(view.NowUnixMs)
+            .As(controllers.All(DnsWriters.Contains) ? FindingKind.DnsPending : FindingKind.Degraded, server);
+    }
 }

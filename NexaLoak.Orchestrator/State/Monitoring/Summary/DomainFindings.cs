@@ -50,26 +50,20 @@ internal static class DomainFindings
             yield return Ipv6Unreachable(fleet, unreachable);
         }
 
-        // Nothing is left to fix when every failed service answers again, or is being restarted.
-        List<ServerSummary> unhealthy = [.. servers.Where(server => server.State != ServerState.Healthy)];
-        bool isRecovering = unhealthy.Count > 0
-            && unhealthy.TrueForAll(server => server.State == ServerState.Down
-                && (ServerReview.IsServiceBack(fleet, server.Name) || VpnFindings.MayRestart(fleet, view, server)));
-        if (fleet.Domain.Frozen.Length > 0 && !isRecovering
-            && (fleet.Domain.Frozen != RemovalGuard.KeepsBanned || DrainedResort(fleet) is not null))
+        if (fleet.Domain.Frozen.Length > 0 && (fleet.Domain.Frozen != RemovalGuard.KeepsBanned || DrainedResort(fleet) is not null))
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
                 Message.Of("dns_suspended", $"DNS updates are suspended"),
                 0,
                 Words.Sentence(fleet.Domain.Frozen),
-                HowToResume(fleet));
+                HowToResume(fleet)).As(DrainedResort(fleet) is null ? FindingKind.DnsSuspended : FindingKind.Independent);
         }
 
         Operation? failed = fleet.Operations.Values.FirstOrDefault(operation => operation.State == OperationState.Failed);
         if (fleet.Domain.Error.Length > 0 || failed is not null)
         {
-            yield return Refused(fleet.Domain, failed, view.NowUnixMs);
+            yield return Refused(fleet.Domain, failed, view.NowUnixMs).As(DnsErrors.KindOf(fleet.Domain.Error), view.Leader ?? view.Name);
         }
         else if (waiting.Count > 0)
         {
@@ -79,7 +73,7 @@ internal static class DomainFindings
                 waiting.Min(server => view.StartOf(ObservedWaits.Publication(fleet, server.Name))),
                 Message.Of("will_be_added", $"{names:servers} will be added."),
                 ChangeLimitMs,
-                Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs);
+                Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs).As(FindingKind.DnsPending);
         }
     }
 
@@ -141,7 +135,7 @@ internal static class DomainFindings
         long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? 0;
         Message doing = Message.Of("leader_retrying",
             $"The leader keeps retrying: {Words.Sentence(domain.Error.Length > 0 ? domain.Error : failed!.Note):error}");
-        Message remedy = Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
+        Message remedy = DnsErrors.ReplaceToken(doing.Text) ?? Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
         var wait = new Wait(Message.Of("dns_failing_briefly", $"DNS cannot be updated at the moment"), since, doing, PatienceMs, remedy)
         {
             OverdueProblem = Message.Of("dns_failing", $"DNS cannot be updated"),

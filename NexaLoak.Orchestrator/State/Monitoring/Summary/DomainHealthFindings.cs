@@ -24,12 +24,13 @@ internal static class DomainHealthFindings
 
         foreach (Verdict finding in NameFindings.Of(fleet, nowUnixMs))
         {
-            yield return finding;
+            yield return finding.As(FindingKind.DnsPending);
         }
 
         if (DomainHealth.FailedRenewals(fleet) is { Error.Length: > 0 } renewal)
         {
-            yield return NotRenewed(renewal, nowUnixMs);
+            bool isChallenge = renewal.Error.Contains("Cloudflare", StringComparison.Ordinal);
+            yield return NotRenewed(renewal, nowUnixMs).As(isChallenge ? FindingKind.DnsChallenge : FindingKind.Renewal);
         }
     }
 
@@ -44,7 +45,7 @@ internal static class DomainHealthFindings
         long since = renewal.FailingSinceUnixMs;
         string error = Words.Sentence(renewal.Error);
         Message retry = Message.Of("leader_retries_at", $"The leader retries at {Words.Moment(renewal.RetryUnixMs, nowUnixMs):time}.");
-        Message remedy = Message.Of("fix_cause", $"Fix the cause: {error:error}");
+        Message remedy = DnsErrors.ReplaceToken(error) ?? Message.Of("fix_cause", $"Fix the cause: {error:error}");
         Message brief = Message.Of("at_the_moment", $"{headline:problem} at the moment");
         var wait = new Wait(brief, since, Message.Join(" ", error, retry), LastingMs, remedy)
         {

@@ -15,8 +15,7 @@ internal static class ExitReview
     public static FleetSummary Of(FleetData fleet, NodeView view)
     {
         ServerSummary? own = fleet.Nodes.TryGetValue(view.Name, out FleetNode? self) ? Own(fleet, view, self) : null;
-        List<Verdict> findings =
-            [.. Findings.Trouble(view), .. VpnFindings.Of(fleet, view), .. Contact(view), .. ControllerFindings.Of(fleet, view)];
+        List<Verdict> findings = [.. Findings.Local(fleet, view), .. Contact(view), .. ControllerFindings.Of(fleet, view)];
         string askVoter = $"For the whole fleet, run 'nexaloak status' on {Words.List([.. view.Members.Values])}.";
         if (view.IsFresh && own is { State: ServerState.Healthy } && SeenByFleet(fleet, self!, own) is { } seen)
         {
@@ -35,13 +34,13 @@ internal static class ExitReview
             findings.AddRange(Service(fleet, view, own));
         }
 
-        findings = [.. FullDisks.Explain(fleet, view, findings)];
+        findings = [.. RootCauses.Mark(findings)];
         Verdict verdict = findings.Count > 0
-            ? findings.MaxBy(finding => finding.Level)!
+            ? findings[0]
             : new Verdict(
                 VerdictLevel.Well, $"{view.Name} is {(view.IsEntry ? "forwarding" : "serving")}, and is connected to the fleet",
                 view.StartedUnixMs, $"It is an {(view.IsEntry ? "entry server" : "exit node")}, and knows only its own status.", askVoter);
-        return new FleetSummary(verdict, own is null ? [] : [own]) { Problems = [.. findings.OrderByDescending(finding => finding.Level)] };
+        return new FleetSummary(verdict, own is null ? [] : [own]) { Problems = [.. findings] };
     }
 
     // The node's own probe cannot detect that others do not reach it.
@@ -61,11 +60,11 @@ internal static class ExitReview
     {
         ServerState.Down when FaultOf(fleet, view) is { } fault => [CheckFindings.Fault(fleet, own, fault)],
         ServerState.Down when StartupFindings.IsStarting(fleet, view, own.Name) => [StartupFindings.Of(fleet, view, [own])],
-        ServerState.Down when !VpnFindings.AwaitsFirstDocument(fleet, view) =>
+        ServerState.Down =>
         [
             new Verdict(
                 VerdictLevel.NeedsYou, $"The VPN service of {view.Name} is down", own.SinceUnixMs, "Its port does not answer the node's own probe.",
-                $"Run 'nexaloak doctor' on {view.Name}."),
+                ServerFindings.RemedyForDown(fleet, [own])).As(FindingKind.Service, view.Name),
         ],
         ServerState.New =>
         [

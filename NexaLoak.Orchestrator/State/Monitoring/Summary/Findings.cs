@@ -20,27 +20,21 @@ internal static class Findings
     // Long enough to receive a large snapshot.
     private const long CatchUpMs = 5 * TimeSpan.MillisecondsPerMinute;
 
-    /// <summary>Every finding, the gravest first.</summary>
-    public static ImmutableArray<Verdict> All(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
-    {
-        List<string> interrupted = UpgradeFindings.Interrupted(fleet, view);
-        ImmutableArray<ServerSummary> others = servers.RemoveAll(server => interrupted.Contains(server.Name));
-        IEnumerable<Verdict> found = view.IsFresh
-            ? [.. ServerFindings.Of(fleet, view, others), .. Beside(fleet, view, servers), .. CertificateFindings.OfDomain(fleet, view)]
-            : [TakeoverFindings.Of(fleet, view) ?? AddressFindings.UnreachedLeader(fleet, view) ?? WithoutLeader(view)];
-
-        // Unreadable secrets cause most other findings, whose own remedies would not help. Suspended DNS is only ever an effect.
-        return
-        [
-            .. FullDisks.Explain(fleet, view, [.. Trouble(view), .. VpnFindings.Of(fleet, view), .. AddressFindings.WithHint(fleet, found)])
-                .OrderByDescending(finding => (finding.Level, finding.Problem.Code == "secrets_unreadable"))
-                .ThenBy(finding => finding.Problem.Code == "dns_suspended"),
-        ];
-    }
+    /// <summary>The diagnosis, as <see cref="RootCauses.Mark"/> returns it.</summary>
+    public static ImmutableArray<Verdict> All(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers) =>
+        RootCauses.Mark(view.IsFresh
+            ? [.. AddressFindings.WithHint(fleet, ServerFindings.Of(fleet, view, servers)), .. Beside(fleet, view, servers)]
+            :
+            [
+                .. Local(fleet, view),
+                .. AddressFindings.WithHint(
+                    fleet, [TakeoverFindings.Of(fleet, view) ?? AddressFindings.UnreachedLeader(fleet, view) ?? WithoutLeader(view)]),
+            ]);
 
     /// <summary>The verdict: as grave as the gravest finding, which stands first.</summary>
     public static Verdict Sum(IReadOnlyList<Verdict> findings, NodeView view, ImmutableArray<ServerSummary> servers)
     {
+        findings = [.. findings.Where(finding => finding.Cause is null)];
         if (findings.Count == 0)
         {
             long since = servers.Max(server => (long?)server.SinceUnixMs) ?? 0;
@@ -67,6 +61,7 @@ internal static class Findings
     /// <summary>What there is to say beyond the servers' own troubles, in a fleet with a leader.</summary>
     public static IEnumerable<Verdict> Beside(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers) =>
     [
+        .. Local(fleet, view),
         .. DomainFindings.Of(fleet, view, servers), .. BanFindings.Of(fleet, view.NowUnixMs), .. RelayFindings.Of(fleet, view.NowUnixMs), .. MachineFindings.Of(fleet, view), .. MembershipFindings.Of(fleet, view), .. UpgradeFindings.Of(fleet, view.NowUnixMs),
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
         .. ContainmentReview.Findings(fleet, view),
@@ -79,23 +74,27 @@ internal static class Findings
         .. InterferenceFindings.Of(fleet, view.NowUnixMs),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
-        .. CertificateFindings.Of(view),
+        .. CertificateFindings.Of(view), .. CertificateFindings.OfDomain(view),
         .. PortFindings.Of(fleet, view.NowUnixMs),
         .. AddressFindings.Of(fleet, view.NowUnixMs),
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),
             .. Overload.Findings(fleet, view.NowUnixMs),
         .. VpnRolloutFindings.Of(fleet, view), .. RealityKeyFindings.Of(fleet),
-        .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
+        .. ClockFindings.Of(fleet, view), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
         .. RecoveryFileFindings.Of(fleet),
         .. SlowServerFindings.Of(fleet),
     ];
 
-    /// <summary>What the asked node complains about.</summary>
-    public static IEnumerable<Verdict> Trouble(NodeView view) => view.Trouble.Length == 0
+    /// <summary>What a node knows also without a leader.</summary>
+    public static IEnumerable<Verdict> Local(FleetData fleet, NodeView view) =>
+        [.. DiskFindings.Of(fleet, view), .. Trouble(view), .. VpnFindings.Of(fleet, view)];
+
+    private static IEnumerable<Verdict> Trouble(NodeView view) => view is { Trouble: "", Vpn.HostError: "" }
         ? []
         : [new Verdict(VerdictLevel.NeedsYou,
             Message.Of("server_error", $"{view.Name:server} reports an error"), 0, Words.Sentence(view.Trouble),
-            Message.Of("fix_server_error", $"Fix the error on {view.Name:server}."))];
+            view.Vpn.HostError.Length > 0 ? view.Vpn.HostError : Message.Of("fix_server_error", $"Fix the error on {view.Name:server}."))
+            .As(view.Vpn.HostError.Length > 0 ? FindingKind.Host : FindingKind.Node, view.Name)];
 
     // A freeze moves users to the reserves too, and the remedies for a blocked name or port would not help them.
     private static Verdict[] StallsOrBlockedPath(FleetData fleet, NodeView view) =>

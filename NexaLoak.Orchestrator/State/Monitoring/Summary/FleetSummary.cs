@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <param name="Servers">Every server by name, also members that have never reported.</param>
 internal sealed record FleetSummary(Verdict Verdict, ImmutableArray<ServerSummary> Servers)
 {
-    /// <summary>The findings that the verdict sums up, the gravest first; empty when all is well.</summary>
+    /// <summary>The causes that the verdict sums up, the gravest first, and then their effects; empty when all is well.</summary>
     public ImmutableArray<Verdict> Problems { get; init; } = [];
 
     /// <summary>Sums up the state as the node with the given view can: a pure function.</summary>

@@ -71,8 +71,8 @@ internal sealed record NodeView
     /// <summary>What is wrong with the node itself, in words; empty while all is well.</summary>
     public string Trouble { get; init; } = "";
 
-    /// <summary>Whether it cannot write to its data directory, which <see cref="Trouble"/> then says.</summary>
-    public bool IsDiskFull { get; init; }
+    /// <summary>The free space for its data directory, at least 1; 0 if it is unknown.</summary>
+    public uint DiskFreeMib { get; init; }
 
     /// <summary>Its degraded controllers by name, each with the time of its first failure.</summary>
     public ImmutableSortedDictionary<string, long> Degraded { get; init; } = ImmutableSortedDictionary<string, long>.Empty;

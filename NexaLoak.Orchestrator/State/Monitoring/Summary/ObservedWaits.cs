@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -10,6 +11,9 @@ internal static class ObservedWaits
     public const string EngineRestart = "engine-restart";
     public const string PrivateServer = "private-server";
     public const string EngineRequest = "engine-request";
+
+    /// <summary>The <see cref="EngineRestart"/> of another server.</summary>
+    public static string EngineRestartOn(string server) => $"{EngineRestart}/{server}";
 
     /// <summary>The drain of a server before its engine restarts.</summary>
     public static string RestartDrain(string server) => $"restart-drain/{server}";
@@ -26,7 +30,8 @@ internal static class ObservedWaits
         string?[] waits =
         [
             isCatchingUp ? CatchingUp : null,
-            vpn.State == VpnServiceState.Stopped ? EngineRestart : null,
+            EngineErrors.Of(vpn).Exit.Length > 0 ? EngineRestart : null,
+            .. fleet.Vitals.Where(server => server.Value.Engine.Exit.Length > 0).Select(server => EngineRestartOn(server.Key)),
             fleet.Containment.WaitingUsers > 0 ? PrivateServer : null,
             fleet.Engine.Requested.Length > 0 && !fleet.VpnRollout.IsActive ? EngineRequest : null,
             .. fleet.RestartDrains.Where(fleet.IsDrainedForRestart).Select(RestartDrain),

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 
@@ -19,8 +20,11 @@ internal static class ProviderFindings
             from check in fleet.ProviderAccess.Of(voter)
             where check.IsFailure
             group (voter.Name, check) by check.Provider into failures
-            orderby failures.Key != ProviderCheck.Dns
-            select Describe(ProviderCheck.NameOf(failures.Key), [.. failures], failures.Count() == voters.Length, view);
+            select Describe(ProviderCheck.NameOf(failures.Key), [.. failures], failures.Count() == voters.Length, view)
+                .As(
+                    failures.Key == ProviderCheck.Dns ? DnsErrors.KindOf(failures.First().check.Error) : FindingKind.Independent,
+                    failures.Select(failure => failure.Name)
+                );
     }
 
     private static Verdict Describe(Message provider, (string Voter, ProviderCheck Check)[] failures, bool areAll, NodeView view)
@@ -34,7 +38,7 @@ internal static class ProviderFindings
                 ? Message.Of("leader_may_move", $"Leadership moves if another voter can use more providers.")
             : Message.Of("leader_does_work", $"{view.Leader:server} is the leader and does that work.");
         Message remedy = areAll
-            ? Message.Of("check_provider", $"Check the token, and the provider's status: {error:error}")
+            ? DnsErrors.ReplaceToken(error) ?? Message.Of("check_provider", $"Check the token, and the provider's status: {error:error}")
             : Message.Of("check_provider_access", $"Check the network and the token on {names:servers}: {error:error}");
         Message problem = areAll
             ? Message.Of("provider_unusable", $"No voter can use {provider:provider}")

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -16,6 +17,9 @@ internal static class ServerFindings
     /// <summary>One finding for each kind of trouble, with all servers that have it.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
+        List<string> interrupted = UpgradeFindings.Interrupted(fleet, view);
+        servers = servers.RemoveAll(server => interrupted.Contains(server.Name));
+
         // The fleet replaces a provisioned server, whoever has its address.
         List<ServerSummary> displaced =
         [
@@ -34,17 +38,19 @@ internal static class ServerFindings
         List<ServerSummary> restarting = [.. servers.Where(server => fleet.IsDrainedForRestart(server.Name))];
         return
         [
-            .. displaced.Select(server => Displaced(fleet, server)),
-            .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
-            .. Find(rented, crashed => Replaced(fleet, view, crashed)),
-            .. Find([.. In(ServerState.Down).Except(answering).Except(faulty).Except(starting).Except(restarting)],
-                down => Down(fleet, view, down)),
-            .. Find(starting, joined => StartupFindings.Of(fleet, view, joined)),
+            .. displaced.Select(server => Displaced(fleet, server).As(FindingKind.Contact, server.Name)),
+            .. Find(FindingKind.Contact, [.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
+            .. Find(FindingKind.Contact, rented, crashed => Replaced(fleet, view, crashed)),
+            .. In(ServerState.Down).Except(answering).Except(faulty).Except(starting).Except(restarting)
+                .GroupBy(server =>
+                    (fleet.DocumentUses.GetValueOrDefault(server.Name)?.Refusal ?? "") + EngineFaults.Of(fleet, view, server.Name).Exit)
+                .SelectMany(same => Find(FindingKind.Service, [.. same], down => Down(fleet, view, down))),
+            .. Find(FindingKind.Service, starting, joined => StartupFindings.Of(fleet, view, joined)),
             .. CheckFindings.Faults(fleet, faulty),
-            .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),
-            .. Find(In(ServerState.Unknown), Missing),
+            .. Find(FindingKind.Contact, In(ServerState.Silent), silent => Silent(fleet, silent)),
+            .. Find(FindingKind.Contact, In(ServerState.Unknown), Missing),
             .. back.Concat(answering).Concat(In(ServerState.New)).GroupBy(server => Tested(fleet, view, [server]).Level)
-                .Select(tested => Tested(fleet, view, [.. tested])),
+                .SelectMany(same => Find(FindingKind.Reach, [.. same], tested => Tested(fleet, view, tested))),
         ];
 
         // One that was just rented is silent at first, which calls for nobody.
@@ -57,7 +63,8 @@ internal static class ServerFindings
     /// <summary>"is" or "are".</summary>
     public static string Are(IReadOnlyList<ServerSummary> servers) => servers.Count == 1 ? "is" : "are";
 
-    private static IEnumerable<Verdict> Find(List<ServerSummary> servers, Func<List<ServerSummary>, Verdict> word) => servers.Count == 0 ? [] : [word(servers)];
+    private static IEnumerable<Verdict> Find(FindingKind kind, List<ServerSummary> servers, Func<List<ServerSummary>, Verdict> word) =>
+        servers.Count == 0 ? [] : [word(servers).As(kind, servers.Select(server => server.Name))];
 
     private static Verdict Crashed(FleetData fleet, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
@@ -94,24 +101,30 @@ internal static class ServerFindings
     private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers)
     {
         Message problem = Message.Of("vpn_down", $"The VPN service of {Names(servers):servers} is down");
-        Message remedy = VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : RemedyForDown(fleet, view, servers);
-        return servers.TrueForAll(server => VpnFindings.MayRestart(fleet, view, server))
-            ? new Wait(problem, Since(servers), Whereabouts(fleet, servers), VpnFindings.RestartMs, remedy)
+        Message remedy = RemedyForDown(fleet, servers);
+        long limitMs = servers.TrueForAll(server => OpenPort(fleet, server.Name) is not null)
+            ? CheckFindings.GraceMs
+            : VpnFindings.RestartMs;
+        return servers.TrueForAll(server => MayRestart(fleet, server))
+            ? new Wait(problem, Since(servers), Whereabouts(fleet, servers), limitMs, remedy)
             {
+                OverdueProblem = problem,
                 Advice = Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first."),
             }.At(view.NowUnixMs)
             : new Verdict(VerdictLevel.NeedsYou, problem, Since(servers), Whereabouts(fleet, servers), remedy);
     }
 
-    // A restart does not help a server that cannot build its config.
-    private static Message RemedyForDown(FleetData fleet, NodeView view, List<ServerSummary> servers)
+    private static bool MayRestart(FleetData fleet, ServerSummary server) =>
+        !server.IsEntry && fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true }
+        && fleet.ChecksOf(server.Name).Results.Any(result => result is { Target: CheckResult.Engine, Detail: not CheckResult.HungAgain });
+
+    /// <summary>The remedy if no other finding explains the outage.</summary>
+    public static Message RemedyForDown(FleetData fleet, List<ServerSummary> servers)
     {
         Message? ErrorOf(ServerSummary server) => server.IsEntry
             ? Message.Of("check_entry",
                 $"Run 'nexaloak doctor' on the entry server {server.Name:server}, and allow connections to it from abroad.")
-            : VpnFindings.ConfigErrorOf(fleet, view, server.Name) is { } error ? new Message(error)
-            : server.Name == view.Name && view.Vpn.HostError is { Length: > 0 } fault ? new Message(fault)
-            : CheckFindings.RestartIfHung(fleet, server.Name);
+            : CheckFindings.RestartIfHung(fleet, server.Name) ?? OpenPort(fleet, server.Name);
         List<ServerSummary> configured = [.. servers.Where(server => ErrorOf(server) is null)];
         IEnumerable<Message> errors = servers.Select(ErrorOf).OfType<Message>();
         List<ServerSummary> failed =
@@ -127,6 +140,16 @@ internal static class ServerFindings
                     + $"{Advised.RestartVpn([.. failed.Select(server => server.Name)]):restart}")));
     }
 
+    /// <summary>The remedy for a closed port of an engine that passes a request, such as the server's own over loopback.</summary>
+    public static Message? OpenPort(FleetData fleet, string server) =>
+        fleet.ChecksOf(server) is { IsInconclusive: false } checks
+        && checks.Results.Any(one => one is { IsRequest: true, Stage: CheckStage.None })
+        && fleet.Server(fleet.Nodes[server]).IsConnected && fleet.Services.GetValueOrDefault(server) is { IsDown: true, IsStopped: false }
+            ? Message.Of("open_vpn_port",
+                $"The engine of {server:server} works, but port {fleet.Nodes[server].ServicePort:port} is closed. Run 'nexaloak doctor' "
+                    + $"there for the command that opens it, or open it at the hosting company.")
+            : null;
+
     private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)
     {
         // The others may disagree, or not have said anything yet.
@@ -140,7 +163,7 @@ internal static class ServerFindings
             servers.TrueForAll(server => fleet.Membership.Unconfirmed.Contains(server.Name))
                 ? Message.Of("confirm_servers",
                     $"After the restore, confirm {Names(servers):servers} with {Advised.ConfirmServers():confirm}.")
-                : Message.Of("check_servers", $"Check nexaloak and the network of {Names(servers):servers}."));
+                : Message.Of("check_servers", $"Run 'systemctl restart nexaloak' on {Names(servers):servers}, or repair the network."));
     }
 
     private static Verdict Missing(List<ServerSummary> servers) => new(
@@ -149,8 +172,8 @@ internal static class ServerFindings
             $"{Names(servers):servers} {Have(servers)} never reported"), 0, "",
                 Message.Of("start_nexaloak", $"Start nexaloak on {Names(servers):servers}."));
 
-    /// <summary>The finding for servers that are new or recovering. It is overdue as soon as one of their tests is.</summary>
-    public static Verdict Tested(FleetData fleet, NodeView view, List<ServerSummary> servers)
+    // It is overdue as soon as one of the tests is.
+    private static Verdict Tested(FleetData fleet, NodeView view, List<ServerSummary> servers)
     {
         // The domain never names those that only others lead to.
         List<ServerSummary> hidden = [.. servers.Where(server => !fleet.Server(fleet.Nodes[server.Name]).HasPublicAddress)];

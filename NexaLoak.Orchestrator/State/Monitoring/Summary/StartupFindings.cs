@@ -6,14 +6,12 @@ internal static class StartupFindings
     /// <summary>How long after the join the first start may take.</summary>
     public const long LimitMs = TimeSpan.MillisecondsPerMinute;
 
-    /// <summary>Whether a server has just joined, has never served, and has no known obstacle.</summary>
+    /// <summary>Whether a server has just joined and has never served.</summary>
     public static bool IsStarting(FleetData fleet, NodeView view, string server) =>
         fleet.Server(fleet.Nodes[server]).IsNew
         && view.NowUnixMs - fleet.Nodes[server].RegisteredUnixMs < LimitMs
         && fleet.Services.GetValueOrDefault(server) is not { IsStopped: true }
-        && fleet.ChecksOf(server).Fault is null
-        && VpnFindings.ConfigErrorOf(fleet, view, server) is null
-        && !VpnFindings.AwaitsFirstDocument(fleet, view);
+        && fleet.ChecksOf(server).Fault is null;
 
     /// <summary>The finding for such servers.</summary>
     public static Verdict Of(FleetData fleet, NodeView view, IReadOnlyList<ServerSummary> servers) =>

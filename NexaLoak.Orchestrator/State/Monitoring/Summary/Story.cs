@@ -32,6 +32,8 @@ internal static class Story
             IncidentKind.Rented => Begun($"was provisioned {incident.Note}", "serving", IncidentKind.Assigned),
             IncidentKind.Returned => new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} was deleted at its provider",
                 incident.Note.Length > 0 ? Words.Sentence(incident.Note) : "No longer needed"),
+            IncidentKind.ProgramRestarted =>
+                new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} restarted a failed program", incident.Note),
             IncidentKind.Banned => Begun($"was banned, {incident.Note}", "reachable again", IncidentKind.Unbanned),
             IncidentKind.ServiceLost => Begun("lost its VPN service", "serving again", IncidentKind.ServiceRestored),
 

@@ -11,7 +11,7 @@ internal static class TrafficFindings
     /// <summary>The findings. That about a server is shown for an hour after its last such report.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs) =>
         TrafficCollapse.Find(fleet, nowUnixMs) is { } collapse
-            ? Rejections(fleet, nowUnixMs).Prepend(Describe(collapse, nowUnixMs))
+            ? Rejections(fleet, nowUnixMs).Prepend(Describe(collapse, nowUnixMs).As(FindingKind.Reach, fleet.Nodes.Keys))
             : Rejections(fleet, nowUnixMs);
 
     // The headline is the alert's key, so it has no figures.

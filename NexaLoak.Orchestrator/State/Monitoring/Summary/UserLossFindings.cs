@@ -47,7 +47,7 @@ internal static class UserLossFindings
                 $"Ask a user to try {names:servers}. If that fails while foreign sites open, run {Advised.ConfirmBan(name):confirm}, and "
                     + $"otherwise {Advised.ClearBan(name):clear}. With an observer, the fleet tests this itself."
             )
-        );
+        ).As(FindingKind.Reach, losses.Select(loss => loss.Node.Name));
     }
 
     private static bool IsObserved(FleetData fleet, UserLoss loss, long nowUnixMs) =>

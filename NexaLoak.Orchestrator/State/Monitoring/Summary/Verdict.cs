@@ -9,6 +9,15 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <param name="Code">Identifies a finding for programs; <c>null</c> for most.</param>
 internal sealed record Verdict(VerdictLevel Level, Message Problem, long SinceUnixMs, Message Action, Message Remedy, string? Code = null)
 {
+    /// <summary>Its place in the order of causes.</summary>
+    public FindingKind Kind { get; private init; } = FindingKind.Independent;
+
+    /// <summary>The servers that have the problem; none for the whole fleet.</summary>
+    public IReadOnlyList<string> Servers { get; private init; } = [];
+
+    /// <summary>The finding that has absorbed this one; <c>null</c> for a cause.</summary>
+    public Verdict? Cause { get; init; }
+
     /// <summary>The problem in English.</summary>
     public string Headline => Problem.Text;
 
@@ -17,6 +26,9 @@ internal sealed record Verdict(VerdictLevel Level, Message Problem, long SinceUn
 
     /// <summary>The remedy in English.</summary>
     public string You => Remedy.Text;
+
+    /// <summary>The same as a possible cause or effect of other findings.</summary>
+    public Verdict As(FindingKind kind, params IEnumerable<string> servers) => this with { Kind = kind, Servers = [.. servers] };
 
     /// <summary>A state that is deliberate, or ends at a set time. A problem that the fleet has to end is a <see cref="Wait"/>.</summary>
     public static Verdict Notice(Message problem, long sinceUnixMs, Message action, Message advice) =>

@@ -1,5 +1,3 @@
-using NexaLoak.Orchestrator.Fleet.Health;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -10,38 +8,10 @@ internal static class VpnFindings
     /// <summary>How long a node may take to restart its engine.</summary>
     public const long RestartMs = TimeSpan.MillisecondsPerMinute;
 
-    /// <summary>What starts the VPN services of a new fleet.</summary>
-    public static readonly Message SetFirstDocument =
-        Message.Of("set_first_config",
-            $"On a voter, run {Advised.IssueCertificate():issue}, {Advised.CreateExample():create} and {Advised.SetExample():set}.");
-
-    /// <summary>Whether the node would run its VPN service if the fleet had a config for it.</summary>
-    public static bool AwaitsFirstDocument(FleetData fleet, NodeView view) =>
-        view.Vpn.State is VpnServiceState.Unconfigured && fleet.Vpn.Version == 0;
-
-    /// <summary>Why a server cannot use its template, with the remedy; <c>null</c> if it can, or if an operator has stopped it.</summary>
-    public static string? ConfigErrorOf(FleetData fleet, NodeView view, string server) =>
-        fleet.Services.GetValueOrDefault(server) is { IsStopped: true }
-            ? null
-            : Refusals(fleet, view).Where(refusal => refusal.Server == server).Select(one => Words.Sentence(one.Why)).FirstOrDefault();
-
-    /// <summary>Whether a server's engine has only just failed, and its node can still restart it.</summary>
-    public static bool MayRestart(FleetData fleet, NodeView view, ServerSummary server) =>
-        server is { State: ServerState.Down, IsEntry: false }
-        && view.NowUnixMs - server.SinceUnixMs < RestartMs
-        && fleet.FindServer(server.Name) is { IsConnected: true }
-        && fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true }
-        && ConfigErrorOf(fleet, view, server.Name) is null
-        && (server.Name != view.Name || view.Vpn.HostError.Length == 0)
-        && fleet.ChecksOf(server.Name) is { Fault: null } checks
-        && checks.Results.Any(result => result is { Target: CheckResult.Engine, Detail: not CheckResult.HungAgain });
-
     /// <summary>What there is to say of all documents, and of the asked node's own service.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
-        // No file and no other config helps a server that cannot get the secrets.
-        List<(string Server, string Why)> refusals =
-            [.. Refusals(fleet, view).Where(refusal => !SecretFindings.IsLockedOut(fleet, view, refusal.Server))];
+        List<(string Server, string Why)> refusals = [.. Refusals(fleet, view)];
         if (refusals.Count > 0)
         {
             Message names = Message.List([.. refusals.Select(refusal => refusal.Server)]);
@@ -49,10 +19,10 @@ internal static class VpnFindings
                 VerdictLevel.NeedsYou,
                 Message.Of("config_unusable", $"{names:servers} cannot use the latest VPN config"),
                 0,
-                string.Join(' ', refusals.Select(refusal => Words.Sentence(refusal.Why))),
-                Message.Of("provide_missing",
+                "",
+                Message.Join(" ", string.Join(' ', refusals.Select(refusal => Words.Sentence(refusal.Why))), Message.Of("provide_missing",
                     $"Provide what {names:servers} {(refusals.Count == 1 ? "lacks" : "lack")}, or set another VPN config with "
-                        + $"{Advised.EditConfig():edit}."));
+                        + $"{Advised.EditConfig():edit}."))).As(FindingKind.Config, refusals.Select(refusal => refusal.Server));
         }
 
         if (fleet.Engine.Failure.Length > 0)
@@ -66,19 +36,22 @@ internal static class VpnFindings
                     $"Install another version, or cancel the update with {Advised.PinEngine(fleet.Engine.Name):pin}."));
         }
 
-        if (view.IsFresh && AwaitsFirstDocument(fleet, view))
+        if (view.IsFresh && view.Vpn.State is VpnServiceState.Unconfigured && fleet.Vpn.Version == 0)
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
                 Message.Of("no_vpn_config", $"The fleet has no VPN config yet"),
                 0,
                 Message.Of("starts_with_config", $"{view.Name:server} starts its VPN service once there is one."),
-                SetFirstDocument);
+                Message.Of("set_first_config",
+                    $"On a voter, run {Advised.IssueCertificate():issue}, {Advised.CreateExample():create} and "
+                        + $"{Advised.SetExample():set}."))
+                .As(FindingKind.Config, fleet.Nodes.Keys);
         }
 
-        if (view.Vpn.State is VpnServiceState.Stopped)
+        foreach (Verdict fault in EngineFaults.Findings(fleet, view))
         {
-            yield return Exited(fleet, view);
+            yield return fault;
         }
     }
 
@@ -120,18 +93,6 @@ internal static class VpnFindings
             $"If you have gone back to your panel, leave it stopped instead, and repeat the takeover to return to the fleet.");
         return fleet.Vpn.Text.Contains("\"panelUrls\"", StringComparison.Ordinal) ? Message.Join(" ", [start, unless]) : start;
     }
-
-    private static Verdict Exited(FleetData fleet, NodeView view) => new Wait(
-        Message.Of("vpn_exited", $"The VPN service of {view.Name:server} has exited"),
-        view.StartOf(ObservedWaits.EngineRestart),
-        $"{view.Name}: {Words.Sentence(view.Vpn.ProcessError)}",
-        RestartMs,
-        fleet.Services.GetValueOrDefault(view.Name) is { IsStopped: true }
-            ? StartService(fleet, view.Name)
-            : Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(view.Vpn.ProcessError):error}"))
-    {
-        OverdueProblem = Message.Of("vpn_stays_down", $"The VPN service of {view.Name:server} has exited, and has not restarted"),
-    }.At(view.NowUnixMs);
 
     // What the asked node knows of itself is newer than what it has told the fleet. What a server lacks that is not heard, nobody knows.
     private static IEnumerable<(string Server, string Why)> Refusals(FleetData fleet, NodeView view) => fleet.DocumentUses

@@ -18,6 +18,12 @@ internal sealed record ServerVitals(long SeenUnixMs, uint Processor, uint Memory
     /// <summary>Its degraded controllers by name, each with the time of its first failure.</summary>
     public ImmutableSortedDictionary<string, long> Degraded { get; init; } = ImmutableSortedDictionary<string, long>.Empty;
 
+    /// <summary>The errors of its engine.</summary>
+    public EngineErrors Engine { get; init; } = EngineErrors.None;
+
+    /// <summary>When one of its programs last crashed or hung; 0 for never.</summary>
+    public long CrashedUnixMs { get; init; }
+
     /// <summary>Whether it still says something: a server tells anew twice a minute.</summary>
     public bool IsFresh(long nowUnixMs) => nowUnixMs - SeenUnixMs < FreshMs;
 
@@ -45,6 +51,7 @@ internal sealed record ServerVitals(long SeenUnixMs, uint Processor, uint Memory
             Processor = Processor, Memory = Memory, Term = Term, LogIndex = LogIndex, DiskFreeMib = DiskFreeMib,
             Responses = { Responses.Select(response => new ResponseTime { Node = response.Key, Milliseconds = response.Value }) },
             Degraded = { ToRecords(Degraded) },
+            EngineExit = Engine.Exit, EngineNextStart = Engine.NextStart, CrashedUnixMs = CrashedUnixMs,
         },
     };
 
@@ -58,5 +65,7 @@ internal sealed record ServerVitals(long SeenUnixMs, uint Processor, uint Memory
         vitals.Responses.ToImmutableSortedDictionary(response => response.Node, response => response.Milliseconds, StringComparer.Ordinal))
     {
         Degraded = vitals.Degraded.ToImmutableSortedDictionary(one => one.Name, one => one.SinceUnixMs, StringComparer.Ordinal),
+        Engine = new EngineErrors(vitals.EngineExit, vitals.EngineNextStart),
+        CrashedUnixMs = vitals.CrashedUnixMs,
     };
 }

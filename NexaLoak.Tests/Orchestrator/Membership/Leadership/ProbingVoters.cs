@@ -53,10 +53,7 @@ internal sealed class ProbingVoters : IAsyncDisposable
     public string Alerts =>
         string.Join(
             '\n',
-            Alarms
-                .Of(Fleet, View, certificateEndsUnixMs: 0)
-                .Select(alarm => alarm.Text)
-                .Where(text => text.Contains("provider", StringComparison.Ordinal))
+            Alarms.Of(Fleet, View).Select(alarm => alarm.Text).Where(text => text.Contains("provider", StringComparison.Ordinal))
         );
 
     private NodeView View =>

@@ -146,7 +146,7 @@ public sealed class SpareFindingsTests
         };
         return string.Join(
             '\n',
-            Alarms.Of(fleet, view, 0).Select(alarm => alarm.Text).Where(text => text.Contains("admit", StringComparison.Ordinal))
+            Alarms.Of(fleet, view).Select(alarm => alarm.Text).Where(text => text.Contains("admit", StringComparison.Ordinal))
         );
     }
 }

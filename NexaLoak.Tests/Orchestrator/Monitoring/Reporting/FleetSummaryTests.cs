@@ -59,7 +59,7 @@ internal sealed class FleetSummaryTests
             new("well", well, View, VerdictLevel.Well, "All well: 3 of 3 servers serve", "n3", ServerState.Healthy, ""),
             new("crashed and out", Without(crashed, 3), View, VerdictLevel.NeedsYou, "n3 has crashed", "n3", ServerState.Crashed, "crashed"),
             new("crashed and held back", crashed with { Domain = new DomainStatus(1, "too few serve", "") }, View, VerdictLevel.NeedsYou,
-                "n3 has crashed; DNS updates are suspended", "n3", ServerState.Crashed,
+                "n3 has crashed", "n3", ServerState.Crashed,
                 "still in DNS, updates are suspended: too few serve"),
             new("back after a crash", Without(Build(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Reachable)), 3), Soon,
                 VerdictLevel.Handled,

@@ -61,7 +61,7 @@ internal sealed class WaitTests
     [Test]
     public void A_new_server_that_never_passes_its_test_raises_an_alert([Values(4, 5)] int minutes)
     {
-        IReadOnlyList<Alarm> alarms = Alarms.Of(Begin("new").Fleet, View with { NowUnixMs = Start + (minutes * Minute) }, 0);
+        IReadOnlyList<Alarm> alarms = Alarms.Of(Begin("new").Fleet, View with { NowUnixMs = Start + (minutes * Minute) });
 
         Assert.That(alarms.Any(alarm => alarm.Server == "n3"), Is.EqualTo(minutes == 5));
     }

@@ -38,7 +38,7 @@ public sealed class KeyRotationTests
 
     private IEnumerable<string> Alerts =>
         Alarms
-            .Of(Fleet, RolloutLog.LeaderView, 0)
+            .Of(Fleet, RolloutLog.LeaderView)
             .Select(alarm => alarm.Text)
             .Where(text => text.Contains("reality", StringComparison.OrdinalIgnoreCase));
 

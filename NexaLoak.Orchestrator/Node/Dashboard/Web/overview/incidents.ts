@@ -19,6 +19,7 @@ const kinds: Record<string, [Icon, (subject: { server: string }) => string]> = {
   returned: ["pause", subject => t("{server} was deleted at its provider", subject)],
   banned: ["ban", subject => t("{server} was banned", subject)],
   serviceLost: ["down", subject => t("{server} lost its VPN service", subject)],
+  programRestarted: ["cycle", subject => t("{server} restarted a failed program", subject)],
   controlLost: ["dash", subject => t("{server} lost contact with the fleet", subject)],
 };
 

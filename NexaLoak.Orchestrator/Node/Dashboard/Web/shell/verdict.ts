@@ -37,10 +37,11 @@ function fullVerdict(live: Fleet, isOverview: boolean): HTMLElement {
   const text = (problem: LiveVerdictStatus, part: "headline" | "doing" | "you") =>
     problem.messages ? withControls(live, problem.messages[part]) : problem[part];
   const adviceFor = (problem: LiveVerdictStatus) => advice(text(problem, "doing"), text(problem, "you"));
+  const causes = live.problems.filter(problem => !problem.absorbedBy);
   return banner(level, text(live.verdict, "headline"), level === "well" ? null : since,
     (isOverview || level !== "well") && adviceFor(live.verdict),
-    live.problems.length > 1 && details(t("All {count} problems", { count: live.problems.length }),
-      live.problems.map(problem => make("div", { class: "problem" }, make("b", {}, text(problem, "headline")), adviceFor(problem)))));
+    causes.length > 1 && details(t("All {count} problems", { count: causes.length }),
+      causes.map(problem => make("div", { class: "problem" }, make("b", {}, text(problem, "headline")), adviceFor(problem)))));
 }
 
 const advice = (doing: Child, you: Child) =>

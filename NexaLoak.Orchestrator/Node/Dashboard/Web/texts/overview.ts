@@ -59,6 +59,11 @@ export const overview = {
     "{server} 与集群失联",
   ],
   "{server} lost its VPN service": ["На {server} остановилась служба VPN", "سرویس VPN در {server} قطع شد", "{server} 的 VPN 服务中断"],
+  "{server} restarted a failed program": [
+    "{server} перезапустил сбойную программу",
+    "{server} برنامه‌ای خراب را دوباره اجرا کرد",
+    "{server} 重启了出错的程序",
+  ],
   "{server} was banned": ["{server} заблокирован", "{server} مسدود شد", "{server} 被封锁"],
   "{server} was deleted at its provider": [
     "{server} удалён у провайдера",

@@ -36,6 +36,12 @@ internal sealed class FleetMetrics : IDisposable
             "1 for the fleet's current health, by level: well, handled (the fleet is recovering) or needs-you (an operator must act).",
             Verdicts
         );
+        Gauge("nexaloak_findings", "Number of findings, by code. Those that are only effects of another have absorbed=true.", () =>
+            from finding in _reader.Summarize().Problems
+            let problem = finding.Problem.Code == "overdue" ? finding.Problem.Args!["problem"] : finding.Problem
+            group finding by (Code: problem.Code ?? "other", Absorbed: finding.Cause is null ? "false" : "true") into same
+            select new Measurement<double>(same.Count(), Label("code", same.Key.Code), Label("absorbed", same.Key.Absorbed))
+        );
         Gauge("nexaloak_leader_known", "1 while this node knows a leader and its state is current.", () =>
             [new(_raft.Status.IsReady ? 1 : 0)]
         );

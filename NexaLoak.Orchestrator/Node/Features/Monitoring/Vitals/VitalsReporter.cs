@@ -1,16 +1,18 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Monitoring.Vitals;
 
-/// <summary>Reports host metrics and response times twice a minute, and degraded controllers as soon as they change.</summary>
+/// <summary>Reports host metrics and response times twice a minute, and faults as soon as they change.</summary>
 internal sealed class VitalsReporter(
     IRaft raft, FleetState state, FleetProposer proposer, OwnSightings sightings, DataDisk disk,
-    ControllerRegistry controllers, TimeProvider time, ILogger<VitalsReporter> logger)
+    ControllerRegistry controllers, IVpnReporter vpn, TimeProvider time, ILogger<VitalsReporter> logger)
     : Controller(time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
@@ -20,7 +22,7 @@ internal sealed class VitalsReporter(
 
     private (long Busy, long All) _before;
     private long? _reportedAt;
-    private string[] _reportedDegraded = [];
+    private Faults _reported = new("", EngineErrors.None, Crash: null, IsDiskLow: false, IsDiskFull: false);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Look).WhenAgreed(state, Command.KindOneofCase.ReportVitals);
@@ -34,15 +36,19 @@ internal sealed class VitalsReporter(
         ImmutableSortedDictionary<string, long> degraded = controllers.Degraded;
         bool isDue = (_reportedAt is not { } last || Time.GetElapsedTime(last) >= Interval)
             && (!sightings.Responses.IsEmpty || !degraded.IsEmpty);
-        if (isDue || !degraded.Keys.SequenceEqual(_reportedDegraded))
+        uint freeMib = disk.FreeMib;
+        var faults = new Faults(
+            string.Join(' ', degraded.Keys), EngineErrors.Of(vpn.Report), controllers.LastCrash,
+            freeMib < DiskFindings.LowMib, freeMib < DiskFindings.FullMib);
+        if (isDue || faults != _reported)
         {
-            Report(degraded);
+            Report(degraded, faults, freeMib);
         }
 
         return Task.CompletedTask;
     }
 
-    private void Report(ImmutableSortedDictionary<string, long> degraded)
+    private void Report(ImmutableSortedDictionary<string, long> degraded, Faults faults, uint freeMib)
     {
         (long Busy, long All) now = ReadProcessor();
         RaftStatus status = raft.Status;
@@ -52,7 +58,11 @@ internal sealed class VitalsReporter(
             Memory = MachineReadings.Memory(File.ReadLines("/proc/meminfo")),
             Term = status.Term,
             LogIndex = status.LastIndex,
-            DiskFreeMib = (uint)Math.Max(1, disk.ReadFreeBytes() >> 20),
+            DiskFreeMib = freeMib,
+            EngineExit = faults.Engine.Exit,
+            EngineNextStart = faults.Engine.NextStart,
+            Crash = faults.Crash?.Text ?? "",
+            CrashedUnixMs = faults.Crash?.UnixMs ?? 0,
             Responses =
             {
                 sightings.Responses.Where(response => state.View.Fleet.Nodes.ContainsKey(response.Key))
@@ -62,9 +72,11 @@ internal sealed class VitalsReporter(
         };
         if (proposer.TryForward(new Command { ReportVitals = vitals }))
         {
-            (_before, _reportedAt, _reportedDegraded) = (now, Time.GetTimestamp(), [.. degraded.Keys]);
+            (_before, _reportedAt, _reported) = (now, Time.GetTimestamp(), faults);
         }
     }
 
     private static (long Busy, long All) ReadProcessor() => MachineReadings.Processor(File.ReadLines("/proc/stat").First());
+
+    private sealed record Faults(string Degraded, EngineErrors Engine, ProgramCrash? Crash, bool IsDiskLow, bool IsDiskFull);
 }

@@ -6,6 +6,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Serialization.Metadata;
 using System.Threading.RateLimiting;
+using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
@@ -231,7 +232,7 @@ internal sealed partial class CloudflareConnection : IDisposable
         catch (Exception e) when (e is HttpRequestException or SocketException)
         {
             return NoAnswer<T>(IsOutOfDate(e)
-                ? $"the certificate of {_options.BaseAddress.Authority} is not valid at the time of this machine's clock, "
+                ? $"the certificate of {_options.BaseAddress.Authority} {DnsErrors.OutOfDate}, "
                     + $"{_time.GetUtcNow():yyyy-MM-dd HH:mm} UTC: set the clock if it is wrong ('timedatectl set-ntp true')"
                 : $"{_options.BaseAddress.Authority} can't be reached or closed the connection: {OutgoingHttp.MessageOf(e).TrimEnd('.')}");
         }

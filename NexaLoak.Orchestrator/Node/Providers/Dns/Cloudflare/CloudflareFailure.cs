@@ -1,4 +1,5 @@
 using System.Globalization;
+using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
@@ -18,14 +19,14 @@ internal static class CloudflareFailure
             CloudflareOutcome.Unauthorized when result.HasError(CloudflareErrorCode.UnableToAuthenticate) => (
                 DnsFailure.Unauthorized,
                 $" The value in {tokenFile} is not a valid API token. Create one at dash.cloudflare.com under My Profile, API Tokens, "
-                    + $"with Zone:Read and DNS:Edit for zone {zone}, and put it there. The Global API Key does not work."),
+                    + $"with {DnsErrors.Rights} for zone {zone}, and put it there. The Global API Key does not work."),
             CloudflareOutcome.Unauthorized => (
                 DnsFailure.Unauthorized,
-                $" Give the token in {tokenFile} Zone:Read and DNS:Edit for zone {zone}, and check its expiry and its IP address filter."),
+                $" Give the token in {tokenFile} {DnsErrors.Rights} for zone {zone}, and check its expiry and its IP address filter."),
             CloudflareOutcome.Unauthenticated => (
                 DnsFailure.Unauthenticated,
                 " Cloudflare also returns this error during outages: check www.cloudflarestatus.com. "
-                    + $"If there is none, give the token in {tokenFile} Zone:Read and DNS:Edit for zone {zone}, and check its expiry."),
+                    + $"If there is none, give the token in {tokenFile} {DnsErrors.Rights} for zone {zone}, and check its expiry."),
             CloudflareOutcome.NotFound => (DnsFailure.NotFound, $" Check that zone {zone} still exists."),
             CloudflareOutcome.RateLimited => (DnsFailure.RateLimited, WaitText(result.RetryAfter)),
             CloudflareOutcome.Quota => (DnsFailure.Quota, $" Delete unused records of zone {zone}, or upgrade its plan."),

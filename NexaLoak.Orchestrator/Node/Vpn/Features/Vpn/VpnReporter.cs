@@ -34,6 +34,7 @@ internal sealed class VpnReporter(VpnSettings settings, DataPlaneLocator? dataPl
                     HostError = dataPlane?.Client?.Trouble is { Length: > 0 } trouble ? trouble : FileLimitError,
                     LastCrash = _lastCrash,
                     RestartError = RestartError,
+                    RecentExit = RecentExit,
                     IgnoredSetting = settings.Run is VpnRun.Child ? EngineMemory.Warning : "",
                 };
             }
@@ -74,6 +75,9 @@ internal sealed class VpnReporter(VpnSettings settings, DataPlaneLocator? dataPl
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
     } = "";
+
+    /// <inheritdoc cref="VpnReport.RecentExit"/>
+    public string RecentExit { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = "";
 
     /// <summary>The process runs.</summary>
     public void OnRunning()

@@ -40,7 +40,7 @@ internal static class ClosedPaths
             0,
             Message.Of("closed_links_fail", $"Links with that port do not work there."),
             Message.Of("open_path_port", $"Start the reverse proxy if there is one, and open the port, also at the hosting company.")
-        );
+        ).As(FindingKind.Reach, servers);
 
     /// <summary>What the operator must do before any user can escape a freeze over UDP; <c>null</c> if users already can.</summary>
     public static Message? RemedyForUdp(FleetData fleet, OfferedLink[] links) =>

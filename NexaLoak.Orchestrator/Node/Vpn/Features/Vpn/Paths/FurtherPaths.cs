@@ -30,7 +30,7 @@ internal static class FurtherPaths
                     $"Start your own proxy on port {port:port} and open that port, or remove the path with {Advised.RemovePath(id):remove}."
                 )
                 : Message.Of("replace_path", $"Remove the path with {Advised.RemovePath(id):remove}, and add one with other settings.")
-        );
+        ).As(FindingKind.Reach, failures.Select(failure => failure.Server));
 
     /// <summary>Whether the path fails on every working server, so that its link is useless.</summary>
     public static bool IsDead(FleetData fleet, ClientServer path, long nowUnixMs) =>

@@ -48,6 +48,7 @@ internal sealed class PortTester(
             where status.IsReady && (ports.Length > 0 || !fleet.PathsOf(node.Name).ClosedPorts.IsEmpty)
             where fleet.Server(node) is { IsConnected: true, HasPublicAddress: true }
             where !Overload.IsReported(fleet, node.Name)
+            where fleet.Vitals.GetValueOrDefault(node.Name) is not { Engine.Exit.Length: > 0 }
             where fleet.DocumentOn(node.Name).Version == fleet.Vpn.Version
             where OutsideTester.Of(fleet, node, status.Leader.Value)?.RaftId == raft.Id.Value
             select node,

@@ -5,13 +5,16 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 /// <summary>Runs the VPN engine under a <see cref="ProcessSupervisor"/>, from the first request on.</summary>
 internal sealed partial class EngineSupervisor(
     VpnSettings settings, IServiceHost host, VpnReporter reporter, TimeProvider time, ILogger<EngineSupervisor> logger,
-    SiteSupervisor? site = null)
+    SiteSupervisor? site = null, IProgramRunner? runner = null)
     : Controller(time, logger), ISupervisedProgram
 {
     private const string Held = "An operator has stopped it.";
 
     /// <summary>Enough for a slow server to read a config with many users.</summary>
     private static readonly TimeSpan StartupTime = TimeSpan.FromMinutes(1);
+
+    // By then the checks have run again, so their earlier failures do not appear without their cause.
+    private static readonly TimeSpan SteadyAfter = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan ListenInterval = TimeSpan.FromSeconds(1);
 
@@ -133,19 +136,25 @@ internal sealed partial class EngineSupervisor(
         LogEnded(Held);
     }
 
-    Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) => host.WaitForEndAsync(cancellationToken);
+    async Task<string> ISupervisedProgram.WaitForExitAsync(CancellationToken cancellationToken) =>
+        await PortOwner.ExplainAsync(await host.WaitForEndAsync(cancellationToken), runner, cancellationToken);
 
-    Task ISupervisedProgram.OnRunningAsync(CancellationToken cancellationToken)
+    async Task ISupervisedProgram.OnRunningAsync(CancellationToken cancellationToken)
     {
         reporter.OnRunning();
         LogRunning(host.File);
-        return Task.CompletedTask;
+        if (reporter.RecentExit.Length > 0)
+        {
+            await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (SteadyAfter - Supervisor.RunTime).Ticks)), Time, cancellationToken);
+            reporter.RecentExit = "";
+        }
     }
 
     void ISupervisedProgram.OnStopped(string reason)
     {
         Volatile.Write(ref _startingUntilTicks, 0);
         reporter.OnStopped(reason);
+        reporter.RecentExit = reporter.Report.ProcessError;
     }
 
     void ISupervisedProgram.OnCrashed(string reason) => reporter.OnCrashed(Time.GetUtcNow(), reason);

@@ -1,0 +1,175 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Commands;
+using NexaLoak.Orchestrator.Doctor;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Clock;
+using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Monitoring.Reporting;
+
+/// <summary>A cause absorbs its effects, as the voter n1 sees a fleet of three.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class RootCausesTests
+{
+    private const string BindError = "Failed to start: listen tcp 0.0.0.0:443: bind: address already in use";
+    private const string Refusal = $"Cloudflare did not list the records: HTTP 403. Give the token {DnsErrors.Rights}.";
+
+    private static readonly CheckResult Refused = new("main", "http://first.test/", CheckStage.Authentication, "no user");
+    private static readonly CheckResult Expired = new(
+        "tls",
+        CheckResult.Certificate,
+        CheckStage.Certificate,
+        "the certificate expired today"
+    );
+
+    private static NodeView View =>
+        RolloutLog.LeaderView with
+        {
+            NowUnixMs = FleetBuilder.Time + 50_000,
+            Members = RolloutLog.LeaderView.Members.Add(2, "n2").Add(3, "n3"),
+        };
+
+    [Test]
+    public void No_kind_explains_an_earlier_one() =>
+        Assert.That(Enum.GetValues<FindingKind>().Where(cause => RootCauses.EffectsOf(cause).Any(effect => effect < cause)), Is.Empty);
+
+    [TestCase("0.0.0.0:443 cgroup:/system.slice/nginx.service", "'systemctl disable --now nginx.service' on n2")]
+    [TestCase("0.0.0.0:443 cgroup:/system.slice/nexaloak-data-plane.service", "'ss -ltunp sport = :443' on n2")]
+    [TestCase("0.0.0.0:443 cgroup:/user.slice/session-1.scope", "'ss -ltunp sport = :443' on n2")]
+    public async Task A_taken_port_is_one_finding_and_one_alert_on_every_voter(string listener, string remedy)
+    {
+        FakeLog log = Failing([2], Refused, Refused with { Inbound = "reserve", IsAdvisory = true }, Expired);
+        string exit = await PortOwner.ExplainAsync(BindError, new Listing(listener), CancellationToken.None);
+        log.Require(new Command { ReportVitals = new() { EngineExit = exit } }, proposer: 2);
+        FleetData fleet = log.State.View.Fleet;
+
+        FleetSummary summary = FleetSummary.Of(fleet, View);
+
+        Assert.That(Causes(fleet, View), Is.EqualTo(["port_in_use"]));
+        Assert.That(summary.Problems.Count(finding => finding.Cause is not null), Is.EqualTo(3));
+        Assert.That((summary.Verdict.Level, summary.Verdict.You), Is.EqualTo((VerdictLevel.NeedsYou, summary.Problems[0].You)));
+        Assert.That(Alarms.Of(fleet, View).Single().Text, Does.Contain(remedy));
+    }
+
+    [Test]
+    public void An_effect_appears_if_it_outlasts_its_cause_or_concerns_another_server()
+    {
+        FakeLog log = Failing([2], Refused);
+        log.Require(new Command { ReportVitals = new() { EngineExit = BindError } }, proposer: 2);
+        Alarm cause = Alarms.Of(log.State.View.Fleet, View).Single();
+        log.Require(new Command { ReportVitals = new() }, proposer: 2);
+
+        Assert.That(Causes(log.State.View.Fleet, View), Is.EqualTo(["target_check_fails"]));
+        Assert.That(cause.Continues(Alarms.Of(log.State.View.Fleet, View).Single()), Is.True, "an alert that is absorbed is not resolved");
+
+        log.Require(new Command { ReportVitals = new() { EngineExit = BindError } }, proposer: 3);
+        Assert.That(Causes(log.State.View.Fleet, View), Is.EqualTo(["port_in_use", "target_check_fails"]));
+    }
+
+    [TestCase(Refusal, new[] { "dns_failing" })]
+    [TestCase("The authority is down.", new[] { "dns_failing", "certificate_not_renewed" })]
+    public void A_dead_token_explains_the_expired_certificate_only_if_it_stops_the_renewal(string renewalError, string[] causes)
+    {
+        FleetData fleet = Failing([1, 2, 3], Expired).State.View.Fleet;
+        var renewal = new CertificateRenewal { Error = renewalError, Stamp = CertificateRenewal.StampOf(fleet) };
+        fleet = fleet with
+        {
+            Domain = new(1, "", Refusal) { NeedsOperator = true },
+            DomainHealth = new(renewal, InactiveZone: null),
+        };
+        NodeView view = View with { Certificates = [new(CertificateOrigin.Domain, ["vpn.example.com"], FleetBuilder.Time, 1_000_000)] };
+
+        Assert.That(Causes(fleet, view), Is.EqualTo(causes));
+        Assert.That(FleetSummary.Of(fleet, view).Problems[0].You, Does.EndWith("run 'nexaloak secrets set cloudflare'."));
+    }
+
+    [Test]
+    public void A_wrong_clock_explains_dates_but_not_a_dead_token()
+    {
+        FleetData fleet = Failing([1], Expired).State.View.Fleet;
+        FleetData outOfDate = fleet with { Domain = new(1, "", $"Its certificate {DnsErrors.OutOfDate}.") };
+        FleetData skewed = fleet with { ClockSkews = fleet.ClockSkews.Add("n1", new ClockSkew(400 * TimeSpan.MillisecondsPerDay, 1)) };
+
+        Assert.That(Causes(outOfDate, View), Is.EqualTo(["clock_wrong"]));
+        Assert.That(Causes(skewed with { Domain = outOfDate.Domain }, View), Is.EqualTo(["clock_differs"]));
+        Assert.That(
+            Causes(skewed with { Domain = new(1, "", Refusal) { NeedsOperator = true } }, View),
+            Is.EqualTo(["clock_differs", "dns_failing"])
+        );
+
+        NodeView alone = View with { Members = RolloutLog.LeaderView.Members };
+        Assert.That(FleetSummary.Of(skewed, alone).Verdict.You, Does.Contain("'systemctl restart nexaloak'"));
+    }
+
+    [Test]
+    public async Task The_status_and_the_doctor_show_the_cause_and_JSON_marks_its_effects()
+    {
+        FakeLog log = Failing([2], Refused);
+        log.Require(new Command { ReportVitals = new() { EngineExit = BindError } }, proposer: 2);
+        FleetSummary summary = FleetSummary.Of(log.State.View.Fleet, View);
+        NodeStatus status = Up.Samples.Fleet(1).Status! with
+        {
+            Verdict = StatusReader.Verdict(summary.Verdict),
+            Problems = [.. summary.Problems.Select(StatusReader.Verdict)],
+        };
+        var text = new StatusText(status, DateTimeOffset.UtcNow, width: null);
+
+        Finding doctor = await new StatusCheck(status).LookAsync(null!, CancellationToken.None);
+
+        Assert.That(status.Problems.Select(problem => problem.AbsorbedBy), Is.EqualTo([null, summary.Verdict.Headline]));
+        Assert.That(text.Lines(), Has.One.StartsWith("Needs you: Port 443 of n2").And.None.Contains("authentication"));
+        Assert.That(text.Lines(isVerbose: true), Has.One.StartsWith("Effect: The authentication check"));
+        Assert.That($"{doctor.State}: {doctor.Text}", Does.StartWith("Wrong: Port 443 of n2").And.Not.Contain("authentication"));
+    }
+
+    [Test]
+    public void A_restarted_program_leaves_one_incident_once_version_7_is_active([Values] bool isActive)
+    {
+        var log = new FakeLog();
+        log.AddHealthyNodes(1);
+        log.Require(isActive ? FleetBuilder.Agree() : FleetBuilder.AgreeBefore(Command.KindOneofCase.EditServer));
+
+        foreach (long crashed in (long[])[1, 1, 2])
+        {
+            log.Require(
+                new Command
+                {
+                    ReportVitals = new() { Crash = "The site failed: It hung.", CrashedUnixMs = crashed },
+                }
+            );
+        }
+
+        Assert.That(
+            Story.Of(log.State.View.Fleet, 9).Count(one => one.Outcome == "The site failed: It hung."),
+            Is.EqualTo(isActive ? 1 : 0)
+        );
+    }
+
+    private static FakeLog Failing(int[] servers, params CheckResult[] results)
+    {
+        FakeLog log = RolloutLog.Create(3);
+        foreach (int server in servers)
+        {
+            log.Require(new Command { ReportChecks = new() { Results = { results.Select(result => result.ToRecord()) } } }, server);
+        }
+
+        return log;
+    }
+
+    private static IEnumerable<string?> Causes(FleetData fleet, NodeView view) =>
+        FleetSummary.Of(fleet, view).Problems.Where(finding => finding.Cause is null).Select(finding => finding.Problem.Code);
+
+    private sealed class Listing(string line) : IProgramRunner
+    {
+        public Task<ProgramOutcome> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
+            Task.FromResult(new ProgramOutcome(IsSuccess: true, [line]));
+    }
+}
