@@ -193,7 +193,7 @@ public sealed class OneFindingTests(int servers)
         DateTimeOffset end = DateTimeOffset.UtcNow.AddSeconds(30 + (30 * servers));
         using X509Certificate2 certificate = request.Create(authority, authority.NotBefore, end, [1]);
         await Asked.WriteAsync("own.pem", $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
-        await Asked.RunAsync("nexaloak dns certificate disable; nexaloak dns certificate import own.pem");
+        await Asked.RunAsync("nexaloak dns certificate disable; nexaloak secrets set domain-tls <own.pem");
         await Task.Delay(TimeSpan.FromTicks(Math.Max(0, (end - DateTimeOffset.UtcNow).Ticks)));
     }
 
