@@ -12,7 +12,17 @@ internal sealed record BalanceResponse(
         DateTimeOffset? ResetsAt,
     [property: Description("Null for never, and while the account is on hold.")] DateTimeOffset? ExpiresAt,
     [property: Description("Rounded up, and 0 after the expiry. On hold, the prepaid days. Null for no expiry.")] int? DaysLeft
-);
+)
+{
+    /// <summary>For a client of a node that sends no balance yet.</summary>
+    public static BalanceResponse FromEarlierVersion(UserResponse user)
+    {
+        (ulong? limit, ulong used) = (user.QuotaBytes + user.TopUpBytes, user.UploadBytes + user.DownloadBytes);
+        double? seconds = user.HoldSeconds ?? (user.ExpiresAt - DateTimeOffset.UtcNow)?.TotalSeconds;
+        int? days = seconds is { } left ? (int)Math.Ceiling(Math.Max(left, 0) / TimeSpan.SecondsPerDay) : null;
+        return new(limit, used, used > limit ? 0 : limit - used, user.TopUpBytes, user.ResetsAt, user.ExpiresAt, days);
+    }
+}
 
 /// <summary>A sale, or a later change of an account's time, data or reset schedule.</summary>
 internal sealed record PurchaseResponse(

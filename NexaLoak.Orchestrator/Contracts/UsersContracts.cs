@@ -180,7 +180,11 @@ internal sealed record UserResponse(
     public ulong TopUpBytes { get; init; }
 
     [Description("What the account has left, and until when.")]
-    public BalanceResponse Balance { get; init; } = null!;
+    public BalanceResponse Balance
+    {
+        get => field ?? BalanceResponse.FromEarlierVersion(this);
+        init;
+    }
 
     [Description("The plan that a renewal repeats. If it has been removed, termDays applies.")]
     public string? Plan { get; init; }

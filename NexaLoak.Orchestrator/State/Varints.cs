@@ -25,6 +25,17 @@ internal static class Varints
         return bytes[..length].ToArray();
     }
 
+    /// <summary>Appends one number.</summary>
+    public static void Add(List<byte> bytes, ulong number)
+    {
+        for (; number >= More; number >>= 7)
+        {
+            bytes.Add((byte)(number | More));
+        }
+
+        bytes.Add((byte)number);
+    }
+
     /// <summary>Reads the first number, and advances past it.</summary>
     public static ulong Take(ref ReadOnlySpan<byte> bytes)
     {

@@ -40,7 +40,7 @@ internal static class BulkUsersCommand
                 "extend",
                 "Renew or top up the selected users, or add time or data.",
                 "--state active --by 3d",
-                [By, .. ExtendUserCommand.Kinds]
+                [By, .. ExtendUserCommand.Kinds, ImpactOptions.Force]
             ),
             Build("edit", "Change the limits, groups or note of the selected users.", "--group premium --quota 200GB", EditOptions),
             Build("enable", "Enable the selected users.", "alice bob"),

@@ -86,7 +86,7 @@ internal readonly struct PurchaseHistory : IEquatable<PurchaseHistory>
 
     private static PurchaseHistory Pack(IEnumerable<PurchaseEntry> entries)
     {
-        List<byte> packed = [];
+        List<byte> packed = new(capacity: 256);
         (string?[] lastTexts, long[] lastNumbers, long lastUnixMs) = (new string?[Texts], new long[Numbers], 0);
         foreach (PurchaseEntry entry in entries)
         {
@@ -172,7 +172,8 @@ internal readonly struct PurchaseHistory : IEquatable<PurchaseHistory>
     private static void AddText(List<byte> packed, string? text)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(text ?? "");
-        packed.AddRange([.. Varints.Pack([text is null ? 0 : (ulong)bytes.Length + 1]), .. bytes]);
+        Varints.Add(packed, text is null ? 0 : (ulong)bytes.Length + 1);
+        packed.AddRange(bytes);
     }
 
     private static string? TakeText(ref ReadOnlySpan<byte> rest)
@@ -187,8 +188,12 @@ internal readonly struct PurchaseHistory : IEquatable<PurchaseHistory>
     private static void AddDifference(List<byte> packed, long difference)
     {
         long number = difference % Day == 0 ? difference / Day : difference;
-        ulong encoded = (ulong)((number << 1) ^ (number >> 63));
-        packed.AddRange(number == difference ? Varints.Pack([encoded]) : Varints.Pack([0, encoded]));
+        if (number != difference)
+        {
+            packed.Add(0);
+        }
+
+        Varints.Add(packed, (ulong)((number << 1) ^ (number >> 63)));
     }
 
     private static long TakeDifference(ref ReadOnlySpan<byte> rest)

@@ -61,6 +61,14 @@ internal sealed class PlanImportTests : IDisposable
     }
 
     [Test]
+    public void In_a_fleet_without_plans_the_column_is_a_label()
+    {
+        using var fleet = new ImportFleet();
+
+        Assert.That(fleet.Import("name,plan,expires\ndora,gold,30d").Complete);
+    }
+
+    [Test]
     public void A_table_without_those_columns_leaves_the_plan_and_the_extra_data_alone()
     {
         RenewAnna();

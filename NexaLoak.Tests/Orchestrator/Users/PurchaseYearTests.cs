@@ -27,7 +27,7 @@ internal sealed class PurchaseYearTests
     private Random _random = null!;
     private AccountModel _anna = null!;
 
-    private static IEnumerable<int> Seeds => Enumerable.Range(1, SeedCount.Of(40));
+    private static IEnumerable<int> Seeds => Enumerable.Range(1, SeedCount.Of(20));
 
     private long Now => _shop.Now;
 

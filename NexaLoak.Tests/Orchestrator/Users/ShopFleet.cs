@@ -144,6 +144,11 @@ internal sealed class ShopFleet : IAsyncDisposable
             );
             Assert.That(page, Does.Contain(model.Limit is null ? Size(model.Used) : $"value=\"{model.Used}\" max=\"{model.Limit}\""), step);
             Assert.That(page.Contains($"Days left</dt><dd>{days}<", StringComparison.Ordinal), Is.EqualTo(days > 0), step);
+            Assert.That(
+                page.Contains($"Data left</dt><dd><bdi>{Size(model.Left ?? 0)}<", StringComparison.Ordinal),
+                Is.EqualTo(model.Left >= 0),
+                step
+            );
             Assert.That(text, Does.Contain(used), step);
             Assert.That(
                 chat,

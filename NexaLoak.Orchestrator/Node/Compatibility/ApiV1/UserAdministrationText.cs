@@ -38,7 +38,8 @@ internal static class UserAdministrationText
         UserText.Describe(user, nowUnixMs)
         + (user is { ExpiresAt: null, HoldSeconds: null } ? "\nThe time stays unlimited." : "")
         + (user.QuotaBytes is null ? "\nThe traffic stays unlimited." : "")
-        + WarnOfRefusal(user);
+        + WarnOfRefusal(user)
+        + ImpactText.Describe(user.Impact);
 
     /// <summary>A further line if the user cannot connect after a change, with the remedy.</summary>
     public static string WarnOfRefusal(UserResponse user) =>

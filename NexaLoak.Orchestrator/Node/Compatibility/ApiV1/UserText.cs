@@ -52,17 +52,7 @@ internal static class UserText
     /// <summary>The user on one line.</summary>
     public static string Describe(UserResponse user, long nowUnixMs, bool showsSeen = false)
     {
-        // A node of an earlier version sends no balance.
-        BalanceResponse balance = user.Balance
-            ?? new(
-                user.QuotaBytes + user.TopUpBytes,
-                user.UploadBytes + user.DownloadBytes,
-                null,
-                user.TopUpBytes,
-                user.ResetsAt,
-                null,
-                null
-            );
+        BalanceResponse balance = user.Balance;
         string used = ByteSize.Describe(balance.UsedBytes);
         string?[] parts =
         [

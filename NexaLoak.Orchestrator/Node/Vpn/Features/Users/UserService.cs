@@ -180,6 +180,7 @@ internal sealed class UserService(
     public async Task<UserResponse> ExtendAsync(ExtendUserRequest request, CancellationToken cancellationToken)
     {
         ChangeUsers change = ChangeMapping.ForExtension(request.Days, request.Bytes, request.By, request.Kind, request.Plan);
+        AccessImpact? impact = null;
         if (request.Kind is not null)
         {
             await WaitForVersionAsync(change, cancellationToken);
@@ -201,9 +202,16 @@ internal sealed class UserService(
                     )
                 );
             }
+
+            // A plan replaces the groups. The customer has paid, so that is reported, and never refused.
+            FleetUser paid = Purchases.Apply(fleet, user, change, NowUnixMs);
+            impact = paid.Groups == user.Groups ? null : check.Require(fleet, [paid], force: true);
         }
 
-        return await ChangeAsync(request.Name, change, cancellationToken);
+        return await ChangeAsync(request.Name, change, cancellationToken) with
+        {
+            Impact = impact,
+        };
     }
 
     /// <summary>Takes back the latest purchase.</summary>

@@ -28,8 +28,9 @@ internal sealed record SheetRow(bool HasTerm, bool HasUuid = false)
         UserRecord row = user.Record;
         if (fleet.FindPlan(row.Plan) is not { } plan)
         {
+            // In a fleet without plans, the column is only the seller's label.
             user.Lose(
-                Unstated.Contains("expiry") || Unstated.Contains("quota"),
+                !fleet.Plans.IsEmpty && (Unstated.Contains("expiry") || Unstated.Contains("quota")),
                 $"the limits of the plan {row.Plan}, which the fleet does not have"
             );
             return this with { Unstated = [] };

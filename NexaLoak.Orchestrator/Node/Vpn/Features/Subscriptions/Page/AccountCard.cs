@@ -48,6 +48,11 @@ internal static class AccountCard
             yield return (text.DaysLeft, days.ToString(CultureInfo.InvariantCulture));
         }
 
+        if (balance.LeftBytes is { } left)
+        {
+            yield return (text.DataLeft, Size(left));
+        }
+
         yield return (text.Used, Size(balance.UsedBytes));
         yield return (text.Limit, balance.LimitBytes == 0 ? text.NoLimit : Size(balance.LimitBytes));
         if (balance.ResetsUnixMs > 0)

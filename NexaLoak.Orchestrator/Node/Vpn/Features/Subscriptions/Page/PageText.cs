@@ -25,6 +25,7 @@ internal sealed record PageText(
     string DaysLeft,
     string Used,
     string Limit,
+    string DataLeft,
     string NoLimit,
     string Reset,
     string Devices,
