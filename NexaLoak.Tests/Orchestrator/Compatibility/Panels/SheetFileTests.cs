@@ -113,13 +113,23 @@ public sealed class SheetFileTests
         Assert.That((user.Record.HoldMs, user.Record.ExpiresUnixMs), Is.EqualTo((0L, UnixMs("2026-01-31"))));
     }
 
-    [TestCase("2030-03-01,on_hold,", "column status: 'on_hold' needs a duration")]
+    [TestCase(",on_hold,", "column status: 'on_hold' needs a duration")]
+    [TestCase("2030-03-01,,yes", "column onhold: 'yes' needs a duration")]
     [TestCase(",,yes", "column onhold: 'yes' needs a duration")]
     [TestCase("30d,on_hold,no", "contradicts the column 'status'")]
     [TestCase("30d,,60d", "has an expiry too")]
     [TestCase("30d,,maybe", "neither yes, no nor a duration")]
     public void A_hold_without_one_clear_duration_skips_its_user(string cells, string cause) =>
         Assert.That(Read($"name,expires,status,onHold\nanna,{cells}")["anna"].Error, Does.Contain(cause));
+
+    [Test]
+    public void The_status_on_hold_with_a_date_keeps_the_date_and_reports_the_lost_hold()
+    {
+        var user = Read("name,expires,status\nanna,2030-03-01T00:00:00Z,on_hold")["anna"];
+
+        Assert.That((user.Error, user.Record.ExpiresUnixMs), Is.EqualTo(((string?)null, UnixMs("2030-03-01"))));
+        Assert.That(user.Lost, Has.One.Contains("instead of a date"));
+    }
 
     [Test]
     public void A_table_without_times_reports_the_lost_hold() =>

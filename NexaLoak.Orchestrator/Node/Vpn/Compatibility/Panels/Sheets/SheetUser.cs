@@ -184,7 +184,11 @@ internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> colu
             return;
         }
 
-        if (mark is { } field)
+        if (mark is "status" && expiry > 0 && term is null)
+        {
+            user.Lose(true, "the hold: write a duration such as 30d in the column 'expires', instead of a date");
+        }
+        else if (mark is { } field)
         {
             // A table without these columns may only update other settings.
             bool hasTimes = columns.Keys.Any(known => known is "expires" or "onhold" or "holdseconds");
