@@ -7,5 +7,5 @@ namespace NexaLoak.Orchestrator.Fleet;
 internal readonly record struct CommandOrigin(ulong Proposer, ulong Term, long TimeUnixMs)
 {
     /// <summary>Who asked for it; empty for what the fleet does by itself.</summary>
-    public string Author { get; init; } = "";
+    public string Author { get => field ?? ""; init; }
 }

@@ -203,8 +203,8 @@ public sealed class DashboardPageTests
 
         string[] parts =
         [
-            "announcements", "at", "countries", "domain", "incidents", "mesh", "networks", "operations", "otherDashboards", "problems",
-            "raft", "rented", "servedBy", "servers", "traffic", "verdict", "vpn",
+            "advice", "announcements", "at", "countries", "domain", "incidents", "mesh", "networks", "operations", "otherDashboards",
+            "problems", "raft", "rented", "servedBy", "servers", "traffic", "verdict", "vpn",
         ];
         Assert.That(NamesOf(all), Is.EqualTo(parts));
         Assert.That(change.GetProperty("domain").GetProperty("error").GetString(), Is.EqualTo("no answer"));

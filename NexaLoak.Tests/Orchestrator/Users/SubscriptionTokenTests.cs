@@ -70,7 +70,8 @@ internal sealed class SubscriptionTokenTests
     public void Until_the_upgrade_is_finished_the_state_is_that_of_earlier_versions_and_its_URLs_last()
     {
         FleetState state = WithAnna(Token, isFinished: false);
-        Assert.That(state.View.Fleet.Users, Has.Property("Users").EqualTo(WithAnna("").View.Fleet.Users.Users));
+        FleetUser withoutToken = WithAnna("").View.Fleet.Users.Users["anna"] with { History = default };
+        Assert.That(state.View.Fleet.Users.Users.Values, Is.EqualTo([withoutToken]));
         Assert.That(Renew(state, days: 0).Accepted, Is.False);
 
         state.Send(FleetBuilder.Agree());
