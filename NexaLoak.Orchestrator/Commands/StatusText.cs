@@ -160,7 +160,7 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
         }
     }
 
-    private IEnumerable<string> Advice(bool isVerbose)
+    private List<string> Advice(bool isVerbose)
     {
         List<string> lines =
         [

@@ -101,7 +101,7 @@ public sealed class OneFindingTests(int servers)
     private async Task OpenPortAsync(string doctor) =>
         await Victim.RunAsync(Regex.Match((await Victim.TryAsync(doctor)).Text, "'(nft insert [^']*)'").Groups[1].Value);
 
-    private Task DropAsync(string hook, string match) =>
+    private Task<string> DropAsync(string hook, string match) =>
         Victim.RunAsync(
             $$"""
             nft 'add table inet fault; delete table inet fault'
@@ -178,7 +178,8 @@ public sealed class OneFindingTests(int servers)
         await Victim.RunAsync(servers == 1 ? "echo +400d >/opt/clock; systemctl restart nexaloak" : "echo +400d >/opt/clock");
     }
 
-    private Task SetClockAsync(string command) => Victim.RunAsync(servers == 1 ? $"{command}; systemctl restart nexaloak" : command);
+    private Task<string> SetClockAsync(string command) =>
+        Victim.RunAsync(servers == 1 ? $"{command}; systemctl restart nexaloak" : command);
 
     // The operator's own certificate, which nothing renews. The status warns of it at once, and it expires while the trial watches.
     private async Task ExpireCertificateAsync()

@@ -110,7 +110,7 @@ internal sealed class PurchaseYearTests
         _anna = AccountModel.Sell(plan, offer, Now);
     }
 
-    private Task ChangePlanAsync()
+    private Task<ApiReply> ChangePlanAsync()
     {
         string name = Any([.. _plans.Keys]);
         JsonObject settings = Settings(name, _plans[name] = AnyOffer(), "durationText");

@@ -32,7 +32,7 @@ internal sealed class KernelTcpStatisticsTests
         // The side that closes last leaves the table as soon as its FIN, which counts as a byte, is acknowledged.
         TcpStatistics closed = default;
         await Eventually.Holds(
-            () => (closed = statistics.Read(local.Port).LastOrDefault()).Acknowledged == Bytes + 1,
+            () => (closed = statistics.Read(local.Port) is [.., var last] ? last : default).Acknowledged == Bytes + 1,
             "the kernel reports the end"
         );
         Assert.That((closed.Cookie, closed.Client), Is.EqualTo((open.Cookie, local.Address)));

@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
-using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
