@@ -12,6 +12,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 using Raft.Core.Membership;
 
@@ -86,6 +87,35 @@ public sealed class AlertControllerTests
         }
 
         RunningWork Start() => RunningWork.Start(Create(raft, log, secrets, time));
+    }
+
+    [Test]
+    public async Task Alerts_of_a_released_leader_stay_open_until_their_problems_end()
+    {
+        var heard = new ConcurrentQueue<string>();
+        await using WebApplication webhook = await ListenAsync(heard);
+        (var time, var log, var secrets) = (new ManualTimeProvider(), new FakeLog(), new FakeSecrets());
+        log.AddHealthyNodes(4);
+        log.Send(FleetBuilder.Agree());
+        log.AgreeAndServe("vpn.example.com", 4);
+        log.Require(new Command { ReportVitals = new() { DiskFreeMib = 1 } }, proposer: 2);
+        log.Send(FleetBuilder.Judge(2, NodeHealth.Crashed, ControlState.Unreachable));
+        log.Require(new Command { JudgeBan = new() { Name = "n3", State = BanState.Standing, Reach = ReachClass.Dark } });
+        log.Require(new Command { ReportVitals = new() { EngineExit = "listen :443: bind: address already in use" } }, proposer: 4);
+        string[] keys = ["disk/n2", "server/n2", "server/n3", "server/n4"];
+        log.Require(new Command { NoteAlerts = new() { Open = { keys.Select(key => new AlertRecord { Key = key, Text = key }) } } });
+        var raft = new FakeRaft(log);
+        raft.Lead(1);
+        raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
+        secrets.Texts[SecretNames.Alerts] = $$"""{ "afterSeconds": 1, "webhooks": ["{{webhook.Urls.Single()}}"] }""";
+        await using var running = RunningWork.Start(Create(raft, log, secrets, time));
+
+        await time.AdvanceUntilAsync(() => log.State.View.Fleet.Alerts.Open.Count > keys.Length, "the ban's remedy is sent");
+        Assert.That(log.State.View.Fleet.Alerts.Open.Keys, Is.SupersetOf(keys));
+        Assert.That(heard, Has.None.Match("Resolved|disk|crashed|Port 443"));
+
+        log.Require(new Command { ReportVitals = new() }, proposer: 4);
+        await time.AdvanceUntilAsync(() => heard.Any(text => Regex.IsMatch(text, "Resolved after .*server/n4")), "that is over");
     }
 
     [Test]

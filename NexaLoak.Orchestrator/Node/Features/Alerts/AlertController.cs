@@ -82,7 +82,9 @@ internal sealed class AlertController(
         ];
 
         // A problem whose wording has changed is not resolved: its alert stays open until the next one replaces it.
-        KeyValuePair<string, Alert>[] ended = [.. fleet.Alerts.Open.Where(alert => !_seen.ContainsKey(alert.Key))];
+        // Nor is an effect, as long as a cause absorbs it.
+        HashSet<string> current = [.. _seen.Keys, .. alarms.SelectMany(alarm => alarm.Absorbs)];
+        KeyValuePair<string, Alert>[] ended = [.. fleet.Alerts.Open.Where(alert => !current.Contains(alert.Key))];
         Alarm[] untold = [.. alarms.Where(alarm => !fleet.Alerts.Open.ContainsKey(alarm.Key))];
         KeyValuePair<string, Alert>[] over = [.. ended.Where(alert => !untold.Any(alarm => Follows(alarm, alert.Key)))];
         if (begun.Length == 0 && over.Length == 0)
@@ -104,7 +106,7 @@ internal sealed class AlertController(
             .. begun.Select(alarm => alarm.Text),
             .. over.Select(alert => $"Resolved after {Words.Duration(now - alert.Value.SinceUnixMs)}: {alert.Value.Text}"),
         ];
-        if (!await DeliverAsync(plan, string.Join('\n', lines), lost).ConfigureAwait(false))
+        if (!await DeliverAsync(plan, string.Join('\n', lines.Distinct()), lost).ConfigureAwait(false))
         {
             return;
         }

@@ -15,8 +15,8 @@ internal sealed record Alarm(string Key, string Server, string Text)
     /// <summary>The keys of its effects.</summary>
     public IReadOnlyList<string> Absorbs { get; init; } = [];
 
-    /// <summary>Whether this is an earlier alarm's cause, or its problem in other words.</summary>
+    /// <summary>Whether this is an earlier alarm's problem in other words.</summary>
     public bool Continues(Alarm earlier) =>
-        Absorbs.Contains(earlier.Key) || (Topic is not null && Topic == earlier.Topic
-            && (Subjects.Count == 0 || earlier.Subjects.Count == 0 || Subjects.Intersect(earlier.Subjects).Any()));
+        Topic is not null && Topic == earlier.Topic
+        && (Subjects.Count == 0 || earlier.Subjects.Count == 0 || Subjects.Intersect(earlier.Subjects).Any());
 }

@@ -5,6 +5,8 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds what an operator wants to be told of without asking: a pure function.</summary>
 internal static class Alarms
 {
+    private const string BanTopic = "servers_banned";
+
     /// <summary>The causes that need the operator, each with a key that stays the same as long as it goes on.</summary>
     public static IReadOnlyList<Alarm> Of(FleetData fleet, NodeView view)
     {
@@ -17,32 +19,52 @@ internal static class Alarms
         ImmutableArray<Verdict> findings = RootCauses.Mark([.. outages.Values, .. Findings.Beside(fleet, view, servers)]);
         Alarm[] causes =
         [
-            .. findings.Where(one => one.Cause is null && IsAlerted(one))
-                .DistinctBy(KeyOf)
-                .Select(cause => OfFinding(fleet, KeyOf(cause), cause) with
-                {
-                    Absorbs = [.. findings.Where(effect => ReferenceEquals(effect.Cause, cause)).Select(KeyOf)],
-                }),
+            .. from cause in findings
+            where cause.Cause is null
+            let all = findings.Where(effect => ReferenceEquals(effect.Cause, cause)).Prepend(cause).ToArray()
+            where cause.Level == VerdictLevel.NeedsYou
+                || all.Any(one => outages.ContainsKey(one.Headline) || (one.Cause is not null && fleet.Alerts.Open.ContainsKey(KeyOf(one))))
+            select OfFinding(fleet, KeyOf(cause), cause) with { Absorbs = [.. all.Skip(1).Select(KeyOf)] },
         ];
-        return
+        Alarm[] alarms =
         [
             .. causes,
+            .. servers.Select(server => OfServer(fleet, server, causes)).OfType<Alarm>(),
             .. fleet.Containment.Rulings.Values.Any(ruling => ruling.Kind == Protos.RulingKind.QuarantinedByFleet)
                 ? [new Alarm("quarantine", "", "The fleet has quarantined a user. "
                     + "'nexaloak bans containment suspects' shows the evidence.")]
                 : (Alarm[])[],
-            .. SpareFindings.Advise(fleet, view).Where(advice => !fleet.Alerts.Dismissed.Contains(advice.Id))
-                .Select(advice => new Alarm($"advice/{advice.Id}", "", advice.Text.Text)),
+            .. SpareFindings.NotDismissed(fleet, view).Select(shortage => OfFinding(fleet, KeyOf(shortage), shortage)),
             .. SpareAddressFindings.RecentMoves(fleet, view.NowUnixMs),
         ];
+        return [.. alarms.DistinctBy(alarm => alarm.Key)];
 
-        bool IsAlerted(Verdict cause) =>
-            cause.Level == VerdictLevel.NeedsYou || cause.Problem.Code == "servers_banned" || outages.ContainsKey(cause.Headline);
-
-        string KeyOf(Verdict finding) => outages.ContainsKey(finding.Headline) ? $"server/{finding.Servers[0]}"
+        // The state stores these keys, and the API shows them.
+        string KeyOf(Verdict finding) =>
+            outages.ContainsKey(finding.Headline) || finding.Problem.Code is "port_in_use" or "vpn_exited" or "vpn_stays_down"
+                ? $"server/{finding.Servers[0]}"
+            : finding.Problem.Code is "disk_full" ? $"disk/{finding.Servers[0]}"
             : finding.Kind is FindingKind.Certificate ? "certificate"
             : $"fleet/{FleetRules.ToText(finding.Headline, FleetLimits.TextLength / 2)}";
     }
+
+    // An outage without a finding of its own, as during an upgrade, is not over.
+    private static Alarm? OfServer(FleetData fleet, ServerSummary server, Alarm[] causes) => server.State switch
+    {
+        ServerState.Banned when fleet.Bans.Bans.GetValueOrDefault(server.Name) is { } ban => new Alarm(
+            $"server/{server.Name}",
+            server.Name,
+            Array.Find(causes, cause => cause.Topic == BanTopic && cause.Server == server.Name)?.Text
+                ?? $"{server.Name} is banned: {ban.Describe()}. The cause is {Bans.Remedy.For(ban.Cause).Cause}.")
+        {
+            Topic = BanTopic,
+            Subjects = [server.Name],
+        },
+        ServerState.Crashed or ServerState.Down or ServerState.Silent
+            when fleet.Alerts.Open.GetValueOrDefault($"server/{server.Name}") is { } open =>
+            new Alarm($"server/{server.Name}", server.Name, open.Text),
+        _ => null,
+    };
 
     // The remedies of these kinds refer to an error in the action.
     private static Alarm OfFinding(FleetData fleet, string key, Verdict finding) => new(
@@ -61,7 +83,7 @@ internal static class Alarms
     private static string? TopicOf(Message problem) => problem.Code switch
     {
         "overdue" => TopicOf(problem.Args!["problem"]),
-        "ban_suspected" or "network_blocked" or "path_observed" or "blocked_for_some" => "servers_banned",
+        "ban_suspected" or "network_blocked" or "path_observed" or "blocked_for_some" => BanTopic,
         var code => code,
     };
 }

@@ -19,9 +19,16 @@ internal static class SpareFindings
 
     /// <summary>The advice to admit voters or spares.</summary>
     public static IEnumerable<Advice> Advise(FleetData fleet, NodeView view) =>
-        from one in Shortage(fleet, view)
-        where one.Code is null && !fleet.Membership.Voters.IsEmpty
-        select new Advice(one.Problem.Code == "too_few_voters" ? "voters" : "spare-voters", Message.Join(". ", one.Problem, one.Remedy));
+        Advisable(fleet, view).Select(one => new Advice(IdOf(one), Message.Join(". ", one.Problem, one.Remedy)));
+
+    /// <summary>The same for alerts.</summary>
+    public static IEnumerable<Verdict> NotDismissed(FleetData fleet, NodeView view) =>
+        Advisable(fleet, view).Where(one => !fleet.Alerts.Dismissed.Contains(IdOf(one)));
+
+    private static IEnumerable<Verdict> Advisable(FleetData fleet, NodeView view) =>
+        Shortage(fleet, view).Where(one => one.Code is null && !fleet.Membership.Voters.IsEmpty);
+
+    private static string IdOf(Verdict shortage) => shortage.Problem.Code == "too_few_voters" ? "voters" : "spare-voters";
 
     // A lack of spares counts only while there is a server to admit.
     private static IEnumerable<Verdict> Shortage(FleetData fleet, NodeView view)

@@ -68,7 +68,7 @@ internal sealed class RootCausesTests
         log.Require(new Command { ReportVitals = new() }, proposer: 2);
 
         Assert.That(Causes(log.State.View.Fleet, View), Is.EqualTo(["target_check_fails"]));
-        Assert.That(cause.Continues(Alarms.Of(log.State.View.Fleet, View).Single()), Is.True, "an alert that is absorbed is not resolved");
+        Assert.That(cause.Absorbs, Is.EqualTo([Alarms.Of(log.State.View.Fleet, View).Single().Key]));
 
         log.Require(new Command { ReportVitals = new() { EngineExit = BindError } }, proposer: 3);
         Assert.That(Causes(log.State.View.Fleet, View), Is.EqualTo(["port_in_use", "target_check_fails"]));
