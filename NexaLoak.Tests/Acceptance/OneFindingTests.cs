@@ -72,15 +72,15 @@ public sealed class OneFindingTests(int servers)
             new(
                 "blocked egress",
                 () => DropAsync("output", "oif eth0 tcp dport 80"),
-                "Check the outgoing network and the firewall",
-                _ => Victim.RunAsync("nft delete table inet fault")
+                "Run '(curl -v [^']*)' on.*allow outgoing connections",
+                curl => AllowOutputAsync($"{curl} --max-time 5")
             ),
             servers == 1
                 ? new(
                     "broken resolver",
                     () => DropAsync("output", "oif eth0 th dport 53"),
-                    "Check the DNS resolver",
-                    _ => Victim.RunAsync("nft delete table inet fault")
+                    "Run '(getent hosts [^']*)' on.*allow outgoing port 53",
+                    AllowOutputAsync
                 )
                 : new(
                     "stopped node",
@@ -100,6 +100,10 @@ public sealed class OneFindingTests(int servers)
 
     private async Task OpenPortAsync(string doctor) =>
         await Victim.RunAsync(Regex.Match((await Victim.TryAsync(doctor)).Text, "'(nft insert [^']*)'").Groups[1].Value);
+
+    // The advised command must show the fault, and then its repair.
+    private Task<string> AllowOutputAsync(string test) =>
+        Victim.RunAsync($"if {test}; then exit 1; fi; nft delete table inet fault; {test}");
 
     private Task<string> DropAsync(string hook, string match) =>
         Victim.RunAsync(

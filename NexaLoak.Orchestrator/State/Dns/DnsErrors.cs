@@ -3,7 +3,9 @@ using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Orchestrator.Fleet.Dns;
 
-/// <summary>Tells the causes of DNS errors apart. The state has only their texts, in which the provider uses these phrases.</summary>
+/// <summary>
+/// Tells the causes of DNS errors apart. The state has only their texts, also those of released versions, so these phrases must stay.
+/// </summary>
 internal static class DnsErrors
 {
     /// <summary>Part of every error about the token.</summary>
@@ -12,18 +14,37 @@ internal static class DnsErrors
     /// <summary>Part of the error for a provider whose certificate has expired or is not valid yet.</summary>
     public const string OutOfDate = "is not valid at the time of this machine's clock";
 
+    /// <summary>Part of the error for a failed connection.</summary>
+    public const string Unreachable = "can't be reached or closed the connection";
+
+    /// <summary>Part of the error for a timeout.</summary>
+    public const string Silent = "did not answer within";
+
+    /// <summary>The start of the error for any failed request.</summary>
+    public const string Failed = "Cloudflare did not";
+
+    /// <summary>Part of an error that both a refused token and an outage cause.</summary>
+    public const string StatusPage = "www.cloudflarestatus.com";
+
+    /// <summary>An unknown text counts as the provider's own error, which no fault of a server absorbs.</summary>
     public static FindingKind KindOf(string error) =>
-        error.Contains(OutOfDate, StringComparison.Ordinal) ? FindingKind.Validity
-        : error.Contains("can't be reached", StringComparison.Ordinal) || error.Contains("did not answer within", StringComparison.Ordinal)
-            ? FindingKind.DnsUnreachable
+        Has(error, Rights) ? FindingKind.DnsProvider
+        : Has(error, OutOfDate) ? FindingKind.Validity
+        : Has(error, Unreachable) || Has(error, Silent) ? FindingKind.DnsUnreachable
         : FindingKind.DnsProvider;
 
     /// <summary>The remedy if the provider has refused the token; otherwise <c>null</c>.</summary>
     public static Message? ReplaceToken(string error) =>
-        error.Contains(Rights, StringComparison.Ordinal)
-            ? Message.Of(
-                "replace_token",
-                $"Create a Cloudflare token with {Rights:rights}, and run {Advised.SetSecret(SecretNames.Cloudflare):set}."
+        Has(error, Failed) && Has(error, Rights)
+            ? Message.Join(
+                " ",
+                Has(error, StatusPage) ? Message.Of("unless_outage", $"If {StatusPage:page} shows an outage, wait. Otherwise:") : "",
+                Message.Of(
+                    "replace_token",
+                    $"Create a Cloudflare token with {Rights:rights}, and run {Advised.SetSecret(SecretNames.Cloudflare):set}."
+                )
             )
             : null;
+
+    private static bool Has(string error, string phrase) => error.Contains(phrase, StringComparison.Ordinal);
 }

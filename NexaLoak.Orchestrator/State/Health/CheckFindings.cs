@@ -38,7 +38,7 @@ internal static class CheckFindings
                             ? ServerFindings.OpenPort(fleet, server.Name)
                             : null
                     )
-                    ?? Remedy(fault, server.Name)
+                    ?? Remedy(fault, server.Name, fleet.ChecksOf(server.Name).Results.FirstOrDefault(one => one.Stage == fault.Stage))
         ).As(KindOf(fault), server.Name);
 
     /// <summary>One finding for each lasting failure that has removed no server. Further paths have their own findings.</summary>
@@ -76,7 +76,7 @@ internal static class CheckFindings
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
             AwaitRollback(fleet, names)
                 ?? RestartIfHung(fleet, names[0])
-                ?? Message.Join(" ", Remedy(first.Fault, place), SharedCause(first.Stage))
+                ?? Message.Join(" ", Remedy(first.Fault, place, first), SharedCause(first.Stage))
         ).As(KindOf(first.Fault), names);
 
     private static IEnumerable<Verdict> OfReserves(FleetData fleet, long nowUnixMs, List<string> checking) =>
@@ -91,7 +91,7 @@ internal static class CheckFindings
             Message.Of("reserve_fails", $"The reserve inbound {failures.Key:inbound} fails on {place:servers}"),
             failures.Min(failure => failure.Result.SinceUnixMs),
             Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Detail:error}."),
-            Remedy(first.Fault, place)
+            Remedy(first.Fault, place, first)
         ).As(KindOf(first.Fault), names);
 
     /// <summary>The remedy for a server whose node reports that the engine hangs; otherwise <c>null</c>.</summary>
@@ -178,19 +178,34 @@ internal static class CheckFindings
             )
             : "";
 
-    private static Message Remedy(CheckFault fault, Message place) =>
+    // A server reports the target, so only a valid host of it may become part of a command.
+    private static Uri? SiteOf(CheckResult? failure) =>
+        Uri.TryCreate(failure?.Target, UriKind.Absolute, out Uri? site)
+        && site is { Scheme: "http" or "https", HostNameType: UriHostNameType.Dns or UriHostNameType.IPv4 }
+            ? site
+            : null;
+
+    private static Message Remedy(CheckFault fault, Message place, CheckResult? failure) =>
         fault.Stage switch
         {
             CheckStage.Certificate => Message.Of(
                 "replace_certificate",
                 $"Replace the certificate on {place:servers}. If it is intended, set detection.checkCertificates to false."
             ),
-            CheckStage.Dns => Message.Of("check_resolver", $"Check the DNS resolver of {place:servers}."),
-            CheckStage.Egress or CheckStage.Response => Message.Of(
-                "check_egress",
-                $"Check the outgoing network and the firewall of {place:servers}."
+            CheckStage.Dns when SiteOf(failure) is { } site => Message.Of(
+                "check_resolver",
+                $"Run 'getent hosts {site.IdnHost:host}' on {place:servers}. "
+                    + $"If it prints no address, correct the DNS resolver in /etc/resolv.conf, and allow outgoing port 53."
             ),
-            CheckStage.Users => Message.Of("check_log", $"Run 'nexaloak doctor' on {place:servers}, and check its log."),
+            CheckStage.Egress or CheckStage.Response when SiteOf(failure) is { } site => Message.Of(
+                "check_egress",
+                $"Run 'curl -v {site.GetComponents(UriComponents.SchemeAndServer, UriFormat.UriEscaped):url}' on {place:servers}. "
+                    + $"If it gets no answer, allow outgoing connections in the firewall there, or at the hosting company."
+            ),
+            CheckStage.Users or CheckStage.Dns or CheckStage.Egress or CheckStage.Response => Message.Of(
+                "check_log",
+                $"Run 'nexaloak doctor' on {place:servers}, and check its log."
+            ),
             _ when PathChecks.Concern(fault) => Message.Of(
                 "check_path",
                 $"Check the reverse proxy and the firewall of {place:servers}, and the path's settings."

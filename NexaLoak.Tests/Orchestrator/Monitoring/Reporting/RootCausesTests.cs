@@ -20,7 +20,8 @@ namespace NexaLoak.Tests.Orchestrator.Monitoring.Reporting;
 internal sealed class RootCausesTests
 {
     private const string BindError = "Failed to start: listen tcp 0.0.0.0:443: bind: address already in use";
-    private const string Refusal = $"Cloudflare did not list the records: HTTP 403. Give the token {DnsErrors.Rights}.";
+    private const string NotListed = "Cloudflare did not list the records: ";
+    private const string Refusal = $"{NotListed}HTTP 403. Give the token {DnsErrors.Rights}.";
 
     private static readonly CheckResult Refused = new("main", "http://first.test/", CheckStage.Authentication, "no user");
     private static readonly CheckResult Expired = new(
@@ -90,6 +91,30 @@ internal sealed class RootCausesTests
         Assert.That(Causes(fleet, view), Is.EqualTo(causes));
         Assert.That(FleetSummary.Of(fleet, view).Problems[0].You, Does.EndWith("run 'nexaloak secrets set cloudflare'."));
     }
+
+    [TestCase(CheckStage.Dns, "http://first.test/a", "Run 'getent hosts first.test' on all servers.")]
+    [TestCase(CheckStage.Egress, "http://a;b@first.test:81/a'b", "Run 'curl -v http://first.test:81' on all servers.")]
+    [TestCase(CheckStage.Egress, "other://first.test;b/", "Run 'nexaloak doctor' on all servers,")]
+    public void A_failed_request_names_the_command_that_repeats_it(CheckStage stage, string target, string remedy) =>
+        Assert.That(
+            FleetSummary.Of(Failing([2], new CheckResult("main", target, stage, "no data")).State.View.Fleet, View).Verdict.You,
+            Does.StartWith(remedy)
+        );
+
+    // As da78977 stores them.
+    [TestCase(NotListed + "api.cloudflare.com can't be reached or closed the connection: No route to host.", "DnsUnreachable", null)]
+    [TestCase(NotListed + "api.cloudflare.com did not answer within 10 s.", "DnsUnreachable", null)]
+    [TestCase(NotListed + "the certificate of api.cloudflare.com is not valid at the time of this machine's clock, 2028", "Validity", null)]
+    [TestCase(
+        NotListed + "HTTP 403: did not answer within. Give the token in f Zone:Read and DNS:Edit for zone z",
+        "DnsProvider",
+        "Create"
+    )]
+    [TestCase(NotListed + "check www.cloudflarestatus.com. If there is none, give the token Zone:Read and DNS:Edit", "DnsProvider", "If")]
+    [TestCase("Cloudflare shows no zone of a.test to the token in f. Give the token Zone:Read and DNS:Edit for that", "DnsProvider", null)]
+    [TestCase(NotListed + "HTTP 502: the origin can't be reached.", "DnsProvider", null)]
+    public void A_stored_DNS_error_has_its_kind_and_remedy(string error, string kind, string? firstWord) =>
+        Assert.That(($"{DnsErrors.KindOf(error)}", DnsErrors.ReplaceToken(error)?.Text.Split(' ')[0]), Is.EqualTo((kind, firstWord)));
 
     [Test]
     public void A_wrong_clock_explains_dates_but_not_a_dead_token()

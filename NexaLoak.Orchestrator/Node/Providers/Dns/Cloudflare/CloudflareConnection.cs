@@ -234,13 +234,13 @@ internal sealed partial class CloudflareConnection : IDisposable
             return NoAnswer<T>(IsOutOfDate(e)
                 ? $"the certificate of {_options.BaseAddress.Authority} {DnsErrors.OutOfDate}, "
                     + $"{_time.GetUtcNow():yyyy-MM-dd HH:mm} UTC: set the clock if it is wrong ('timedatectl set-ntp true')"
-                : $"{_options.BaseAddress.Authority} can't be reached or closed the connection: {OutgoingHttp.MessageOf(e).TrimEnd('.')}");
+                : $"{_options.BaseAddress.Authority} {DnsErrors.Unreachable}: {OutgoingHttp.MessageOf(e).TrimEnd('.')}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return NoAnswer<T>(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{_options.BaseAddress.Authority} did not answer within {_options.RequestTimeout.TotalSeconds:0.###} s"));
+                $"{_options.BaseAddress.Authority} {DnsErrors.Silent} {_options.RequestTimeout.TotalSeconds:0.###} s"));
         }
 
         static CloudflareResult<TResult> NoAnswer<TResult>(string reason)

@@ -25,7 +25,7 @@ internal static class CloudflareFailure
                 $" Give the token in {tokenFile} {DnsErrors.Rights} for zone {zone}, and check its expiry and its IP address filter."),
             CloudflareOutcome.Unauthenticated => (
                 DnsFailure.Unauthenticated,
-                " Cloudflare also returns this error during outages: check www.cloudflarestatus.com. "
+                $" Cloudflare also returns this error during outages: check {DnsErrors.StatusPage}. "
                     + $"If there is none, give the token in {tokenFile} {DnsErrors.Rights} for zone {zone}, and check its expiry."),
             CloudflareOutcome.NotFound => (DnsFailure.NotFound, $" Check that zone {zone} still exists."),
             CloudflareOutcome.RateLimited => (DnsFailure.RateLimited, WaitText(result.RetryAfter)),
@@ -33,7 +33,7 @@ internal static class CloudflareFailure
             CloudflareOutcome.Validation => (DnsFailure.Invalid, ""),
             _ => (DnsFailure.Transient, ""),
         };
-        return new DnsException(failure, $"Cloudflare did not {task}: {result.Reason}.{remedy}", result.RetryAfter);
+        return new DnsException(failure, $"{DnsErrors.Failed} {task}: {result.Reason}.{remedy}", result.RetryAfter);
     }
 
     private static string WaitText(TimeSpan? wait)
