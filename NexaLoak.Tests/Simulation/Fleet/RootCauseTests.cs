@@ -17,7 +17,7 @@ internal sealed class RootCauseTests
     private static readonly Dictionary<FaultKind, string[]> Expected = new()
     {
         [Crash] = ["servers_crashed"],
-        [Takeover] = ["servers_crashed", "vpn_down"], // A known defect: the latter, until the new leader has missed the old voter.
+        [Takeover] = ["servers_crashed", "contact_lost"],
         [EngineHang] = ["check_fails", "vpn_down"],
         [EgressLoss] = ["check_fails", "target_check_fails"],
         [Ipv6Loss] = ["ipv6_unreachable"],
@@ -26,29 +26,59 @@ internal sealed class RootCauseTests
         [LeaderLinkCut] = ["contact_lost"],
         [ClockJump] = ["clock_differs"],
         [Ban] = ["servers_banned", "ban_suspected"],
+        [AddressChange] = ["servers_crashed"], // In some variants of these four, the server is off during the change.
+        [AddressSwap] = ["servers_crashed", "contact_lost"],
+        [AddressGoesToStranger] = ["stranger_at_address", "contact_lost"],
+        [AllVotersMove] = ["servers_crashed"],
         [SpareAddressLost] = ["spare_unreachable"],
         [DnsOutage] = ["dns_failing", "provider_unusable", "provider_unusable_on"],
         [DnsBlocked] = ["dns_failing", "provider_unusable", "provider_unusable_on"],
         [CloudOutage] = ["provider_unusable", "provider_unusable_on"],
         [FalseTrafficReport] = ["implausible_traffic"],
-        [BadCloudConfig] = ["provider_unusable", "provider_unusable_on"],
+        [BadCloudConfig] = ["provider_unusable", "provider_unusable_on", "server_degraded"],
         [BadVpnConfig] = ["rolled_back"],
         [BadEngine] = ["rolled_back"],
         [GoodPackage] = ["upgrade_installed"],
         [BadPackage] = ["upgrade_stopped"],
-        [Restore] = ["unknown_server", "deletions_on_hold"],
+        [Restore] = ["deletions_on_hold"],
     };
 
-    // These are several causes: a wrong token for each of two providers, and a decision on each of two unknown servers and on deletions.
-    private static readonly Dictionary<FaultKind, int> Causes = new() { [BadCloudConfig] = 2, [Restore] = 3 };
+    // Fleets, victims and variants. Together they cover every choice that a fault makes by its pick.
+    private static readonly (int Servers, FaultTarget Target, int Pick, bool IsPermanent)[] Draws =
+    [
+        (1, FaultTarget.Any, 0, false),
+        (3, FaultTarget.Any, 2, false),
+        (5, FaultTarget.Any, 4, false),
+        (3, FaultTarget.Leader, 1_000, false),
+        (5, FaultTarget.Leader, 1_001, true),
+        (5, FaultTarget.Rented, 2_002, true),
+        (5, FaultTarget.Voter, 3_003, false),
+        (3, FaultTarget.Own, 4_001, true),
+    ];
 
     // These end with their fault, and are visible at once on a server that does not lead.
     private static readonly FaultKind[] Lasting = [Crash, EngineHang, EgressLoss, Partition, ClockJump, Ban, DnsOutage];
 
+    // These need the operator after ten minutes too.
+    private static readonly FaultKind[] Others =
+    [
+        Ipv6Loss,
+        OneWayPartition,
+        DnsBlocked,
+        CloudOutage,
+        BadCloudConfig,
+        FalseTrafficReport,
+        BadVpnConfig,
+        BadEngine,
+    ];
+
     private static IEnumerable<TestCaseData> Pairs =>
         from first in Lasting
-        from second in (FaultKind[])[.. Lasting, FalseTrafficReport, BadVpnConfig]
-        where first < second && (first, second) != (EngineHang, EgressLoss) // The injector breaks one engine at a time.
+        from second in Lasting.Concat(Others)
+        where first < second || Others.Contains(second)
+        where (first, second) != (EngineHang, EgressLoss) // The injector breaks one engine at a time.
+        where (first, second) is not ((Partition, OneWayPartition) or (DnsOutage, DnsBlocked)) // These have the same symptom.
+        where (first, second) is not (Ban, CloudOutage or BadCloudConfig) // With a cloud, a ban is an order for a server.
         from isSameServer in (bool[])[false, true]
         where !isSameServer || (first is EngineHang or EgressLoss && second is ClockJump)
         select new TestCaseData(first, second, isSameServer);
@@ -57,9 +87,11 @@ internal sealed class RootCauseTests
     public void One_fault_asks_for_one_remedy_at_a_time([Values] FaultKind kind)
     {
         bool isInjected = false;
-        foreach (int servers in kind is Takeover ? [2] : (int[])[1, 3, 5])
+        using IDisposable all = Assert.EnterMultipleScope();
+        foreach ((int size, FaultTarget target, int pick, bool isPermanent) in Draws)
         {
-            var fault = new Fault(Start, kind, FaultTarget.Any, Pick: servers - 1, Duration, IsPermanent: false);
+            int servers = kind is Takeover ? 2 : size;
+            var fault = new Fault(Start, kind, target, pick, Duration, isPermanent);
             var scenario = new FleetScenario(Seed: 1, Days: 1, servers)
             {
                 HasCloud = servers == 5,
@@ -68,13 +100,13 @@ internal sealed class RootCauseTests
                 Faults = [fault],
             };
             (FleetResult result, List<Sample> samples) = Watch(scenario);
-            string context = $"{servers} servers:\n{string.Join('\n', samples.DistinctBy(sample => sample.Text))}";
+            string context = $"{servers} servers, {fault}:\n{string.Join('\n', samples.DistinctBy(sample => sample.Text))}";
             isInjected |= result.Seen.Contains($"fault {kind}");
 
             Assert.That(result.Violation, Is.Null, result.Describe());
             Assert.That(samples.SelectMany(sample => sample.Urgent).Distinct(), Is.SubsetOf(Expected.GetValueOrDefault(kind, [])), context);
-            Assert.That(samples.Max(sample => sample.Urgent.Length), Is.LessThanOrEqualTo(Causes.GetValueOrDefault(kind, 1)), context);
-            if (Lasting.Contains(kind) && servers == 3)
+            Assert.That(samples.Max(sample => sample.Urgent.Length), Is.LessThanOrEqualTo(1), context);
+            if (Lasting.Contains(kind) && (servers, target) is (3, FaultTarget.Any))
             {
                 Assert.That(
                     samples.First(sample => sample.Causes.Length > 0).After,
@@ -92,16 +124,31 @@ internal sealed class RootCauseTests
     [TestCaseSource(nameof(Pairs))]
     public void Neither_of_two_faults_hides_the_other(FaultKind first, FaultKind second, bool isSameServer)
     {
-        var one = new Fault(Start, first, FaultTarget.Any, Pick: 4, Duration, IsPermanent: false);
-        Fault other = one with { At = Start + TimeSpan.FromSeconds(1), Kind = second, Pick = isSameServer ? 4 : 3 };
+        // Only a voter uses providers, and the fleet replaces a rented server alone.
+        bool isOfProvider = second is DnsBlocked or CloudOutage or BadCloudConfig;
+        var one = new Fault(Start, first, FaultTarget.Own, Pick: isOfProvider ? 2 : 4, Duration, IsPermanent: false);
+        int pick =
+            isSameServer ? one.Pick
+            : second is DnsBlocked ? 1
+            : isOfProvider ? 0
+            : 3;
+        Fault other = one with { At = Start + TimeSpan.FromSeconds(1), Kind = second, Pick = pick };
 
         (FleetResult result, List<Sample> samples) = Watch(
-            new FleetScenario(Seed: 1, Days: 1, Servers: 5) { HasCloud = false, Faults = [one, other] }
+            new FleetScenario(Seed: 1, Days: 1, Servers: 5)
+            {
+                HasCloud = second is CloudOutage or BadCloudConfig,
+                Ipv6Interval = 1,
+                Faults = [one, other],
+            }
         );
 
         Sample last = samples.Last(sample => sample.After < Duration);
         Assert.That(result.Violation, Is.Null, result.Describe());
-        Assert.That(last.Urgent, Has.Length.EqualTo(2).And.One.AnyOf(Expected[first]).And.One.AnyOf(Expected[second]), last.Text);
+        Assert.That(last.Urgent, Has.Length.EqualTo(2), last.Text);
+        Assert.That(Names(last.Urgent[0], last.Urgent[1]) || Names(last.Urgent[1], last.Urgent[0]), last.Text);
+
+        bool Names(string? ofFirst, string? ofSecond) => Expected[first].Contains(ofFirst) && Expected[second].Contains(ofSecond);
     }
 
     private static (FleetResult Result, List<Sample> Samples) Watch(FleetScenario scenario)

@@ -18,16 +18,18 @@ internal static class CostFindings
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
         FleetMachines machines = fleet.Machines;
-        string? obstacle = DeletionRules.WhyNot(fleet, view.Term, view.NowUnixMs);
         Verdict?[] findings =
         [
             .. machines.Costs.Traffic.Values.Select(traffic => Allowance(machines, traffic, view.NowUnixMs)),
             .. machines.Costs.Traffic.Values.Select(traffic => Unreadable(machines, traffic, view.NowUnixMs)),
             .. MonthlyBudget.Costs(machines, view.NowUnixMs).Select(cost => Exceeded(machines.Limits, cost)),
-            .. machines.Costs.Addresses.Values.Where(one => one.IsOrphaned).Select(one => Orphaned(one, obstacle, view)),
         ];
         return findings.OfType<Verdict>();
     }
+
+    /// <summary>The findings on orphaned addresses, given what prevents their deletion.</summary>
+    public static IEnumerable<Verdict> OrphanedAddresses(FleetData fleet, string? obstacle, NodeView view) =>
+        fleet.Machines.Costs.Addresses.Values.Where(one => one.IsOrphaned).Select(one => Orphaned(one, obstacle, view)).OfType<Verdict>();
 
     /// <summary>The used traffic and the allowance, in words.</summary>
     public static string Describe(MachineTraffic traffic) =>

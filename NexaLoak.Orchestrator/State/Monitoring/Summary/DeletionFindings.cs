@@ -10,6 +10,10 @@ internal static class DeletionFindings
     /// <summary>After this time an unfinished deletion needs the operator.</summary>
     public const long StuckMs = 10 * TimeSpan.MillisecondsPerMinute;
 
+    // What a pause or the limit of deletions leaves to the operator.
+    private static readonly string?[] Decisions =
+        ["unknown_server", "address_orphaned", "provisioning_unfinished", "replaced_not_deleted", "missing_after_restore"];
+
     /// <summary>How much of the deletion limit is used; <c>null</c> without a cloud config.</summary>
     public static string? Describe(FleetData fleet, ulong term, long nowUnixMs)
     {
@@ -38,12 +42,17 @@ internal static class DeletionFindings
             .. UnknownServers(fleet).Select(server => Unknown(server, obstacle, view)).OfType<Verdict>(),
             .. fleet.Machines.Machines.Values.Select(machine => Provisioned(fleet, machine, view.NowUnixMs)).OfType<Verdict>(),
             .. obstacle is null ? [] : Superseded(fleet, view.MostPublished),
+            .. CostFindings.OrphanedAddresses(fleet, obstacle, view),
             .. DeletionRules.ArePaused(fleet, view.Term) ? JoinedLater(fleet, view.Term) : [],
         ];
-        return obstacle is not null && Array.Exists(findings, finding => finding.Level == VerdictLevel.NeedsYou)
-            ? [.. findings, new Verdict(VerdictLevel.NeedsYou,
-                Message.Of("deletions_on_hold", $"Automatic deletions are on hold"), 0, "", obstacle)]
-            : findings;
+        Verdict[] held = [.. findings.Where(finding => obstacle is not null && Decisions.Contains(finding.Problem.Code))];
+
+        // The decisions come first, because the fleet deletes what is undecided once it may.
+        Message remedy = Message.Join(" ", [.. held.Select(one => Message.Join(". ", one.Problem, one.Remedy)), obstacle ?? ""]);
+        Message action = Message.Join(" ", held.Select(one => one.Action).Where(one => one.Text != obstacle));
+        Message problem = Message.Of("deletions_on_hold", $"Automatic deletions are on hold");
+        return held.Length == 0 ? findings
+            : [.. findings.Except(held), new Verdict(VerdictLevel.NeedsYou, problem, 0, action, remedy) { Parts = held }];
     }
 
     /// <summary>Why a deletion is stuck, as part of a sentence.</summary>

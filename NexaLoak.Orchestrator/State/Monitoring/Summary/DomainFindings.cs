@@ -47,7 +47,7 @@ internal static class DomainFindings
         string[] unreachable = [.. fleet.Ipv6.Keys.Where(server => Ipv6Probes.StateOf(fleet, server) == ServiceState.Down)];
         if (unreachable.Length > 0)
         {
-            yield return Ipv6Unreachable(fleet, unreachable);
+            yield return Ipv6Unreachable(fleet, unreachable).As(FindingKind.Ipv6, unreachable);
         }
 
         if (fleet.Domain.Frozen.Length > 0 && (fleet.Domain.Frozen != RemovalGuard.KeepsBanned || DrainedResort(fleet) is not null))
@@ -63,7 +63,8 @@ internal static class DomainFindings
         Operation? failed = fleet.Operations.Values.FirstOrDefault(operation => operation.State == OperationState.Failed);
         if (fleet.Domain.Error.Length > 0 || failed is not null)
         {
-            yield return Refused(fleet.Domain, failed, view.NowUnixMs).As(DnsErrors.KindOf(fleet.Domain.Error), view.Leader ?? view.Name);
+            string error = fleet.Domain.Error.Length > 0 ? fleet.Domain.Error : failed!.Note;
+            yield return Refused(fleet.Domain, failed, error, view.NowUnixMs).As(DnsErrors.KindOf(error), view.Leader ?? view.Name);
         }
         else if (waiting.Count > 0)
         {
@@ -130,12 +131,11 @@ internal static class DomainFindings
         ChangeLimitMs,
         Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs);
 
-    private static Verdict Refused(DomainStatus domain, Operation? failed, long nowUnixMs)
+    private static Verdict Refused(DomainStatus domain, Operation? failed, string error, long nowUnixMs)
     {
         long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? 0;
-        Message doing = Message.Of("leader_retrying",
-            $"The leader keeps retrying: {Words.Sentence(domain.Error.Length > 0 ? domain.Error : failed!.Note):error}");
-        Message remedy = DnsErrors.ReplaceToken(doing.Text) ?? Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
+        Message doing = Message.Of("leader_retrying", $"The leader keeps retrying: {Words.Sentence(error):error}");
+        Message remedy = DnsErrors.ReplaceToken(error) ?? Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
         var wait = new Wait(Message.Of("dns_failing_briefly", $"DNS cannot be updated at the moment"), since, doing, PatienceMs, remedy)
         {
             OverdueProblem = Message.Of("dns_failing", $"DNS cannot be updated"),

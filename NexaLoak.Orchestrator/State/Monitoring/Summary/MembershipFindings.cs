@@ -40,7 +40,7 @@ internal static class MembershipFindings
             Message.Of("no_updates", $"They keep running, but receive no updates."),
             Message.Of("remove_or_confirm",
                 $"Remove those that you no longer control with {Advised.RemoveSeized():remove}, then run "
-                    + $"{Advised.ConfirmServers():confirm}.")),
+                    + $"{Advised.ConfirmServers():confirm}.")).As(FindingKind.Unconfirmed, fleet.Membership.Unconfirmed),
     ];
 
     private static IEnumerable<Verdict> Contests(FleetData fleet) =>

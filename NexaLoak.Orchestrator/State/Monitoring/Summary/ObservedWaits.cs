@@ -21,6 +21,9 @@ internal static class ObservedWaits
     /// <summary>The wait of a VPN service that answers again, and still counts as down.</summary>
     public static string Recovery(string server) => $"recovery/{server}";
 
+    /// <summary>The wait for the first word of a server that is down, in a new term.</summary>
+    public static string FirstReport(string server) => $"first-report/{server}";
+
     /// <summary>A server's wait for its DNS record. For a server in reserve, it begins when another record makes room.</summary>
     public static string Publication(FleetData fleet, string server) => $"publication/{server}/{fleet.Published.Count}";
 
@@ -36,6 +39,7 @@ internal static class ObservedWaits
             fleet.Engine.Requested.Length > 0 && !fleet.VpnRollout.IsActive ? EngineRequest : null,
             .. fleet.RestartDrains.Where(fleet.IsDrainedForRestart).Select(RestartDrain),
             .. fleet.Services.Keys.Where(server => ServerReview.IsServiceBack(fleet, server)).Select(Recovery),
+            .. fleet.Nodes.Keys.Where(server => ServerReview.IsUnheard(fleet, server)).Select(FirstReport),
             fleet.Names.Found.Exists(found => found.IsWanted) ? Adoption : null,
             .. from node in fleet.Nodes.Values
             where !fleet.Published.ContainsKey(node.Address) && fleet.Server(node).AcceptsUsers && !fleet.IsDrainedForRestart(node.Name)

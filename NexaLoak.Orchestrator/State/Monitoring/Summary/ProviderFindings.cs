@@ -12,7 +12,7 @@ internal static class ProviderFindings
     // A provider's own outage often ends by itself.
     private const long OutageAfterMs = 120_000;
 
-    /// <summary>One finding for each provider. The error is part of the remedy, which alerts quote.</summary>
+    /// <summary>One finding for DNS, and one for the clouds that the same voters cannot use. Alerts quote only the remedy.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && fleet.Server(node).IsConnected)];
@@ -20,22 +20,40 @@ internal static class ProviderFindings
             from check in fleet.ProviderAccess.Of(voter)
             where check.IsFailure
             group (voter.Name, check) by check.Provider into failures
-            select Describe(ProviderCheck.NameOf(failures.Key), [.. failures], failures.Count() == voters.Length, view)
-                .As(
-                    failures.Key == ProviderCheck.Dns ? DnsErrors.KindOf(failures.First().check.Error) : FindingKind.Independent,
-                    failures.Select(failure => failure.Name)
-                );
+            let areAll = voters.All(voter => failures.Any(one => one.Name == voter.Name) || HasNotTried(voter, failures.Key))
+            group failures by (
+                failures.Key == ProviderCheck.Dns,
+                areAll,
+                areAll ? "" : string.Join(' ', failures.Select(one => one.Name))
+            ) into same
+            let each = same.Select(failures => Describe([.. failures], same.Key.areAll, view)).ToArray()
+            select each is [var only]
+                ? only
+                : Describe([.. same.SelectMany(failures => failures)], same.Key.areAll, view) with
+                {
+                    Parts = each,
+                };
+
+        // While the leader has a failure, its followers probe every provider, and it does not.
+        bool HasNotTried(FleetNode voter, string provider) =>
+            voter.Name == view.Leader
+            && fleet.ProviderAccess.FailuresOf(voter).Length > 0
+            && fleet.ProviderAccess.Of(voter).All(check => check.Provider != provider);
     }
 
-    private static Verdict Describe(Message provider, (string Voter, ProviderCheck Check)[] failures, bool areAll, NodeView view)
+    private static Verdict Describe((string Voter, ProviderCheck Check)[] failures, bool areAll, NodeView view)
     {
+        string[] servers = [.. failures.Select(failure => failure.Voter).Distinct()];
+        ProviderCheck[] checks = [.. failures.Select(failure => failure.Check).DistinctBy(check => check.Provider)];
+        Message provider = checks
+            .Select(check => ProviderCheck.NameOf(check.Provider))
+            .Aggregate((first, last) => Message.Of("and", $"{first:first} and {last:last}"));
         long since = failures.Min(failure => failure.Check.SinceUnixMs);
-        Message names = Message.List([.. failures.Select(failure => failure.Voter)]);
-        string error = Words.Sentence(failures[0].Check.Error);
+        Message names = Message.List(servers);
+        string error = string.Join(' ', checks.Select(check => Words.Sentence(check.Error)).Distinct());
         Message action =
             areAll ? Message.Of("leader_stays", $"Leadership stays where it is.")
-            : failures.Any(failure => failure.Voter == view.Leader)
-                ? Message.Of("leader_may_move", $"Leadership moves if another voter can use more providers.")
+            : servers.Contains(view.Leader) ? Message.Of("leader_may_move", $"Leadership moves if another voter can use more providers.")
             : Message.Of("leader_does_work", $"{view.Leader:server} is the leader and does that work.");
         Message remedy = areAll
             ? DnsErrors.ReplaceToken(error) ?? Message.Of("check_provider", $"Check the token, and the provider's status: {error:error}")
@@ -47,6 +65,8 @@ internal static class ProviderFindings
         {
             OverdueProblem = problem,
             OverdueAction = action,
-        }.At(view.NowUnixMs);
+        }
+            .At(view.NowUnixMs)
+            .As(checks[0].Provider == ProviderCheck.Dns ? DnsErrors.KindOf(error) : FindingKind.Independent, servers);
     }
 }

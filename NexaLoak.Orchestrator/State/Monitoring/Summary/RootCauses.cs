@@ -16,7 +16,8 @@ internal static class RootCauses
             SecretsKey => [Config, DnsProvider, DnsChallenge, Renewal, Certificate, Degraded, DnsPending],
             FleetTime => [DnsProvider, DnsChallenge, Renewal, Certificate, OwnCertificate, Validity, DnsPending],
             ServerClock or Certificate or OwnCertificate => [Validity],
-            Contact => [Degraded, .. Outage],
+            Unconfirmed => [Contact],
+            Contact => [Ipv6, Degraded, .. Outage],
             Host or TakenPort => [Config, Engine, Program, Degraded, .. Outage],
             Config => [Engine, Service],
             Engine => [Engine, Degraded, .. Outage],
@@ -41,6 +42,7 @@ internal static class RootCauses
             bool isEffect =
                 causes.Any(IsShared) || (causes.Length > 0 && !finding.Servers.Except(causes.SelectMany(one => one.Servers)).Any());
             marked.Add(isEffect ? finding with { Cause = causes[0].Cause ?? causes[0] } : finding);
+            marked.AddRange(finding.Parts.Select(part => part with { Cause = finding }));
         }
 
         return [.. marked.OrderBy(one => one.Cause is not null).ThenByDescending(one => one.Level)];

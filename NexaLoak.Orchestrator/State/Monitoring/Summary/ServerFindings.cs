@@ -41,8 +41,8 @@ internal static class ServerFindings
             .. Find(FindingKind.Contact, [.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
             .. Find(FindingKind.Contact, rented, crashed => Replaced(fleet, view, crashed)),
             .. In(ServerState.Down).Except(answering).Except(faulty).Except(starting).Except(restarting)
-                .GroupBy(server =>
-                    (fleet.DocumentUses.GetValueOrDefault(server.Name)?.Refusal ?? "") + EngineFaults.Of(fleet, view, server.Name).Exit)
+                .GroupBy(server => (ServerReview.IsUnheard(fleet, server.Name),
+                    fleet.DocumentUses.GetValueOrDefault(server.Name)?.Refusal + EngineFaults.Of(fleet, view, server.Name).Exit))
                 .SelectMany(same => Find(FindingKind.Service, [.. same], down => Down(fleet, view, down))),
             .. Find(FindingKind.Service, starting, joined => StartupFindings.Of(fleet, view, joined)),
             .. CheckFindings.Faults(fleet, faulty),
@@ -104,13 +104,18 @@ internal static class ServerFindings
         long limitMs = servers.TrueForAll(server => OpenPort(fleet, server.Name) is not null)
             ? CheckFindings.GraceMs
             : VpnFindings.RestartMs;
+        var wait = new Wait(problem, Since(servers), Whereabouts(fleet, servers), limitMs, remedy) { OverdueProblem = problem };
+        if (ServerReview.IsUnheard(fleet, servers[0].Name))
+        {
+            // A new leader judges nobody by silence at first.
+            long since = view.StartOf(ObservedWaits.FirstReport(servers[0].Name));
+            return (wait with { SinceUnixMs = since, LimitMs = CheckFindings.GraceMs }).At(view.NowUnixMs);
+        }
+
+        Message advice = Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first.");
         return servers.TrueForAll(server => MayRestart(fleet, server))
-            ? new Wait(problem, Since(servers), Whereabouts(fleet, servers), limitMs, remedy)
-            {
-                OverdueProblem = problem,
-                Advice = Message.Of("await_restart", $"By default, a node restarts a failed engine itself, so give it a minute first."),
-            }.At(view.NowUnixMs)
-            : new Verdict(VerdictLevel.NeedsYou, problem, Since(servers), Whereabouts(fleet, servers), remedy);
+            ? (wait with { Advice = advice }).At(view.NowUnixMs)
+            : new Verdict(VerdictLevel.NeedsYou, problem, wait.SinceUnixMs, wait.Action, remedy);
     }
 
     private static bool MayRestart(FleetData fleet, ServerSummary server) =>
@@ -159,10 +164,7 @@ internal static class ServerFindings
             Since(servers),
             Message.Join(" ", Whereabouts(fleet, servers),
                 serving.Count == 0 ? "" : Message.Of("vpn_answers", $"The VPN service of {Names(serving):servers} answers.")),
-            servers.TrueForAll(server => fleet.Membership.Unconfirmed.Contains(server.Name))
-                ? Message.Of("confirm_servers",
-                    $"After the restore, confirm {Names(servers):servers} with {Advised.ConfirmServers():confirm}.")
-                : Message.Of("check_servers", $"Run 'systemctl restart nexaloak' on {Names(servers):servers}, or repair the network."));
+            Message.Of("check_servers", $"Run 'systemctl restart nexaloak' on {Names(servers):servers}, or repair the network."));
     }
 
     private static Verdict Missing(List<ServerSummary> servers) => new(

@@ -54,6 +54,12 @@ internal static class ServerReview
         fleet.Services.GetValueOrDefault(node) is { IsDown: true } && ServiceElectorate.Judge(fleet, node) == ServiceState.Up
         && fleet.ChecksOf(node).Fault is null;
 
+    /// <summary>Whether a server is found down in a term in which it has not reported, and so may be lost altogether.</summary>
+    public static bool IsUnheard(FleetData fleet, string node) =>
+        fleet.FindServer(node) is { Condition: NodeCondition.ServiceDown }
+        && fleet.Reports.GetValueOrDefault(new ReportKey(node, node)) is { Term: > 0 } own
+        && Watchers.Of(fleet, node).Any(watcher => fleet.Reports.GetValueOrDefault(new ReportKey(watcher, node))?.Term > own.Term);
+
     /// <summary>The state as people read it.</summary>
     public static string Word(ServerState state) => state.ToString().ToLowerInvariant();
 

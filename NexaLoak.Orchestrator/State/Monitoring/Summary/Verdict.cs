@@ -15,6 +15,9 @@ internal sealed record Verdict(VerdictLevel Level, Message Problem, long SinceUn
     /// <summary>The servers that have the problem; none for the whole fleet.</summary>
     public IReadOnlyList<string> Servers { get; private init; } = [];
 
+    /// <summary>The findings that it sums up, and absorbs.</summary>
+    public IReadOnlyList<Verdict> Parts { get; init; } = [];
+
     /// <summary>The finding that has absorbed this one; <c>null</c> for a cause.</summary>
     public Verdict? Cause { get; init; }
 
