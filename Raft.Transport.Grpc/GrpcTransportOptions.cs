@@ -28,6 +28,10 @@ public sealed class GrpcTransportOptions
     /// Bytes of messages that may wait for one peer, and as many of pieces of snapshots beside them; more are dropped. At least <see cref="MaxFrameBytes"/>;
     /// 32 MiB unless set.
     /// </summary>
+    /// <remarks>
+    /// Keep it above the node's limits for the entries and for the snapshot chunks in flight to one follower, or the excess is dropped and
+    /// sent again.
+    /// </remarks>
     public long MaxQueuedBytes { get; set; } = 32 << 20;
 
     /// <summary>Time for TCP and TLS to be established. Greater than zero.</summary>

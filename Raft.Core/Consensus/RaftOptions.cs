@@ -32,6 +32,10 @@ public sealed record RaftOptions
     /// time that they promise), and a clock that runs while the machine is suspended, as <see cref="Node.BootTimeProvider"/> does on Linux
     /// and Windows, but not on macOS.
     /// </summary>
+    /// <remarks>
+    /// A restarted node forgets a promise that its new options no longer make. When you turn leases off or shorten the election timeout,
+    /// leave each node stopped for one election timeout.
+    /// </remarks>
     public bool LeaseReads { get; init; }
 
     /// <summary>How much slower the leader's monotonic clock may run than any other member's, in percent, 0 to 90.</summary>

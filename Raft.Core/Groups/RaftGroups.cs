@@ -87,6 +87,7 @@ public sealed partial class RaftGroups : IAsyncDisposable
     /// Removes a group and deletes its data on all nodes. Completes when this node and a majority of the voters have deleted their
     /// replicas, so the group commits nothing afterwards. Cancellation ends the wait; the group may still be removed.
     /// </summary>
+    /// <remarks>During a membership change, the group may still commit for a moment after the call.</remarks>
     /// <returns>False if there was no such group.</returns>
     /// <exception cref="OutcomeUnknownException"><see cref="RaftGroupOptions.Timeout"/> has passed.</exception>
     /// <exception cref="RaftStoppedException">This node has stopped.</exception>

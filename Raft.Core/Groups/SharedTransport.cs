@@ -96,6 +96,11 @@ public sealed partial class SharedTransport : IAsyncDisposable
 
     /// <summary>Creates the transport of one group's node. Its <see cref="IRaftTransport.Start"/> throws <see cref="InvalidOperationException"/> when the group
     /// runs here already; a node that starts again does so once the transport before is disposed.</summary>
+    /// <remarks>
+    /// Pass the result to the node without a wrapper, or the groups' leaders do not spread over the processes. Never reuse the number of a
+    /// removed group, whose messages may still be in flight. A node without a shared transport accepts only group 0, so an existing cluster
+    /// can become that group.
+    /// </remarks>
     public IRaftTransport CreateTransport(GroupId group) => new GroupTransport(this, group);
 
     /// <summary>Stops sending; what waits is dropped. For after all nodes have stopped.</summary>

@@ -15,6 +15,10 @@ public static class RaftDiagnostics
     /// Name of the source of spans: <c>raft.propose</c> (a proposal from call to outcome), its child on the leader
     /// <c>raft.propose.forwarded</c>, and <c>raft.read_barrier</c>. Without a listener they cost nothing.
     /// </summary>
+    /// <remarks>
+    /// The spans of an applied command have the tags <c>raft.term</c> and <c>raft.log.index</c>, and a failed span has <c>error.type</c>. A
+    /// read has no span on the leader, which confirms many reads with one request.
+    /// </remarks>
     public const string ActivitySourceName = "Raft.Core";
 
     /// <summary>Tag: the node's id.</summary>

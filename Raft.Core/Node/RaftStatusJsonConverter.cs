@@ -8,6 +8,7 @@ namespace Raft.Core.Node;
 /// Writes a <see cref="RaftStatus"/> and its <see cref="RaftHealth"/> as JSON, without reflection. The serializer uses it by default, also
 /// through a <see cref="JsonSerializerContext"/>. Names are in camel case, node IDs are numbers, and a missing value is null. Thread-safe.
 /// </summary>
+/// <remarks>A duration is a number whose name ends in <c>Seconds</c>, and an exception is its message.</remarks>
 public sealed class RaftStatusJsonConverter : JsonConverter<RaftStatus>
 {
     /// <summary>Not supported, because the JSON has only the messages of exceptions.</summary>

@@ -15,6 +15,7 @@ namespace Raft.Core.Sessions;
 /// </list>
 /// A reply: version (1 byte), status (1); then for Applied the application's reply, for Opened the session and the limits as in Configure. Numbers are LEB128.
 /// </summary>
+/// <remarks>Upgrade all nodes before any client uses a newer version, or they disagree about which commands are valid.</remarks>
 public static class SessionCodec
 {
     /// <summary>Bytes that a command takes at most beside the application's own.</summary>

@@ -63,8 +63,9 @@ public sealed class RaftHostOptions
     public string? Listen { get; set; }
 
     /// <summary>
-    /// A file that <see cref="RaftNode.BackupAsync"/> wrote, which the node begins with while its storage is empty: the same one on all members that found the cluster. Of no
-    /// effect once the node has a log, so it may remain set.
+    /// A file that <see cref="RaftNode.BackupAsync"/> wrote, with which the node begins while its storage is empty: the same one on all
+    /// founders. Remove it once the cluster serves, or a node that loses its disk restores the file again. An intact file that the state
+    /// machine cannot read stops the node after it was stored, so empty the storage before you try another.
     /// </summary>
     public string? Restore { get; set; }
 
@@ -84,6 +85,10 @@ public sealed class RaftHostOptions
     /// The value that <see cref="Inspect"/> printed. It makes this node the only member of a cluster that has lost its majority, and ends
     /// like <see cref="VerifyBackup"/>. At later starts it only causes a warning.
     /// </summary>
+    /// <remarks>
+    /// A node that still has data from before the recovery refuses to start with it, and so does the named node if it has none. With
+    /// groups, it recovers all of them.
+    /// </remarks>
     public string? Recover { get; set; }
 
     /// <summary>

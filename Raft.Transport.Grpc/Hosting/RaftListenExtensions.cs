@@ -12,6 +12,7 @@ namespace Raft.Transport.Grpc.Hosting;
 /// <summary>Configures Kestrel to accept connections from the nodes of a cluster.</summary>
 public static class RaftListenExtensions
 {
+    // Allows at least 40 MiB per second at a round trip of 50 ms.
     private const int WindowBytes = 4 << 20;
 
     private static readonly TimeSpan _pingDelay = TimeSpan.FromSeconds(10);

@@ -6,6 +6,7 @@ namespace Raft.Transport.Grpc.Peers;
 /// Finds out whether a removed node that sends heartbeats has been added again and leads. A node that missed the addition could otherwise
 /// never learn of it, because it refuses that leader. The word of a member counts, and that of the removed node does not. Thread-safe.
 /// </summary>
+/// <remarks>If no member is reachable, this node refuses the returned leader until it restarts.</remarks>
 /// <param name="removed">The removed members.</param>
 /// <param name="askForLeaderAsync">Returns the leader that a member follows; none if it does not answer.</param>
 /// <param name="time">The clock of <paramref name="removed"/>.</param>

@@ -8,6 +8,11 @@ namespace Raft.Core.Node.Identity;
 /// Compares cluster and storage IDs with every peer: refuses other histories, and has members that lost data rejoin. A peer that sends no
 /// identity, such as an older version, is accepted. Used by the node's loop only.
 /// </summary>
+/// <remarks>
+/// A loss is detected only by members that know the old storage ID. They learn it when the node first has a leader, or from the
+/// <see cref="FounderPoll"/>, which covers the catalog but not each group. Without IDs, a wiped follower is detected only while the leader
+/// does not change.
+/// </remarks>
 /// <param name="core">The node's core.</param>
 /// <param name="own">The node's record.</param>
 /// <param name="send">Sends a message.</param>

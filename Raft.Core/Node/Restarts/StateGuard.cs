@@ -11,6 +11,12 @@ namespace Raft.Core.Node.Restarts;
 /// Keeps a rebuilt state away from clients and from the disk until it is known to be the acknowledged one, and records it from then on.
 /// The properties are thread-safe. The node's loop sets them and calls <see cref="Admit"/>; the apply loop calls the other methods.
 /// </summary>
+/// <remarks>
+/// Replies or an order of lists that depend on the process lose no data, so they are tolerated where there is evidence of that: the
+/// <see cref="ProgramIdentity"/> is unchanged, a later checksum matches, a serving replica has the same state, or the member is one of the
+/// <see cref="UnorderedMembers"/>. Other values in the state are never tolerated. A command that only a missing node had applied is not
+/// checked until that node returns.
+/// </remarks>
 internal sealed partial class StateGuard
 {
     private readonly StateProbe _probe;

@@ -8,6 +8,10 @@ namespace Raft.Core.StateMachine.Members;
 /// What the numbers of a program's enums mean, which no checksum of JSON shows. It covers the declarations instead of the values in use,
 /// because the log and other nodes may hold any value. Immutable, and part of the wire and disk formats.
 /// </summary>
+/// <remarks>
+/// A member that is removed, or both renamed and renumbered, passes unless another member moves. Enums are not compared behind a custom
+/// converter, or with those of the program that wrote a backup.
+/// </remarks>
 internal sealed class EnumNumbering
 {
     private readonly List<StoredEnum> _enums;

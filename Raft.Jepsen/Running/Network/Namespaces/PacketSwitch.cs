@@ -11,6 +11,7 @@ namespace Raft.Jepsen.Running.Network.Namespaces;
 /// Passes IP packets on between TUN devices, by the last number of the address, and harms them on the way as it is told. What happens to a packet is drawn
 /// from a stream of random numbers that belongs to its direction. A single thread does it all; the rest is safe to use from any thread.
 /// </summary>
+/// <remarks>Unlike a bridge with <c>netem</c>, it lets the seed determine the faults, and leaves the host's network unchanged.</remarks>
 internal sealed class PacketSwitch : IDisposable
 {
     private const int MaxPorts = 256;
