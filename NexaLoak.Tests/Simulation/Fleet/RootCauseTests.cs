@@ -78,7 +78,6 @@ internal sealed class RootCauseTests
         where first < second || Others.Contains(second)
         where (first, second) != (EngineHang, EgressLoss) // The injector breaks one engine at a time.
         where (first, second) is not ((Partition, OneWayPartition) or (DnsOutage, DnsBlocked)) // These have the same symptom.
-        where (first, second) is not (Ban, CloudOutage or BadCloudConfig) // With a cloud, a ban is an order for a server.
         from isSameServer in (bool[])[false, true]
         where !isSameServer || (first is EngineHang or EgressLoss && second is ClockJump)
         select new TestCaseData(first, second, isSameServer);
@@ -145,8 +144,16 @@ internal sealed class RootCauseTests
 
         Sample last = samples.Last(sample => sample.After < Duration);
         Assert.That(result.Violation, Is.Null, result.Describe());
-        Assert.That(last.Urgent, Has.Length.EqualTo(2), last.Text);
-        Assert.That(Names(last.Urgent[0], last.Urgent[1]) || Names(last.Urgent[1], last.Urgent[0]), last.Text);
+
+        // With a cloud, the fleet handles a ban alone.
+        string?[] shown =
+        [
+            .. last
+                .Causes.Where(cause => cause.Level == VerdictLevel.NeedsYou || cause.Problem.Code == "servers_banned")
+                .Select(cause => cause.Problem.Code),
+        ];
+        Assert.That(shown, Has.Length.EqualTo(2), last.Text);
+        Assert.That(Names(shown[0], shown[1]) || Names(shown[1], shown[0]), last.Text);
 
         bool Names(string? ofFirst, string? ofSecond) => Expected[first].Contains(ofFirst) && Expected[second].Contains(ofSecond);
     }

@@ -69,7 +69,8 @@ internal static class Alarms
     // The remedies of these kinds refer to an error in the action.
     private static Alarm OfFinding(FleetData fleet, string key, Verdict finding) => new(
         key,
-        finding is { Servers: [var server], Kind: not (FindingKind.DnsUnreachable or FindingKind.DnsProvider) } ? server : "",
+        finding is { Servers: [var server], Kind: not (FindingKind.DnsUnreachable or FindingKind.DnsProvider or FindingKind.Cloud) }
+            ? server : "",
         Message.Join(" ",
             Words.Sentence(finding.Headline),
             finding.Kind is FindingKind.Node or FindingKind.Host or FindingKind.Egress or FindingKind.Checks

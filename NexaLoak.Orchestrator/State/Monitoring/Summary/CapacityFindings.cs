@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
@@ -15,8 +16,19 @@ internal static class CapacityFindings
             ? []
             :
             [
-                .. fleet.Machines.Shortage is { } shortage ? [Lacking(shortage, nowUnixMs)] : (Verdict[])[],
-                .. fleet.Machines.Pauses(nowUnixMs).Select(pause => Paused(pause.Key, pause.Value, nowUnixMs)),
+                .. fleet.Machines.Shortage is { } shortage
+                    ?
+                    [
+                        Lacking(shortage, nowUnixMs)
+                            .As(KindOf(fleet, check => shortage.Reason.Contains(check.Error, StringComparison.Ordinal))),
+                    ]
+                    : (Verdict[])[],
+                .. fleet
+                    .Machines.Pauses(nowUnixMs)
+                    .Select(pause =>
+                        Paused(pause.Key, pause.Value, nowUnixMs)
+                            .As(KindOf(fleet, check => check.Provider == ProviderCheck.Cloud(pause.Key)))
+                    ),
                 .. fleet.Machines.Machines.Values.Where(machine => HasFailedToMove(machine, nowUnixMs)).Select(NotMoved),
             ];
 
@@ -24,6 +36,12 @@ internal static class CapacityFindings
     public static bool HasFailedToMove(Machine machine, long nowUnixMs) =>
         machine is { Stage: MachineStage.Serving, Note.Length: > 0, Stages: [.., { Stage: MachineStage.Moving }, _] }
         && nowUnixMs - machine.StageUnixMs < TimeSpan.MillisecondsPerHour;
+
+    // It is an effect only of the failure that it is about.
+    private static FindingKind KindOf(FleetData fleet, Func<ProviderCheck, bool> isCause) =>
+        fleet.ProviderAccess.Voters.Values.Any(checks => checks.Any(check => check.IsFailure && isCause(check)))
+            ? FindingKind.CloudOrder
+            : FindingKind.Independent;
 
     private static Verdict Lacking(Shortage shortage, long nowUnixMs)
     {

@@ -20,6 +20,8 @@ internal enum FindingKind
     Checks,
     DnsUnreachable,
     DnsProvider,
+    Cloud,
+    CloudOrder,
     DnsChallenge,
     Renewal,
     Certificate,

@@ -67,6 +67,6 @@ internal static class ProviderFindings
             OverdueAction = action,
         }
             .At(view.NowUnixMs)
-            .As(checks[0].Provider == ProviderCheck.Dns ? DnsErrors.KindOf(error) : FindingKind.Independent, servers);
+            .As(checks[0].Provider == ProviderCheck.Dns ? DnsErrors.KindOf(error) : FindingKind.Cloud, servers);
     }
 }

@@ -25,6 +25,7 @@ internal static class RootCauses
             Egress => [Egress, Checks, DnsUnreachable, Reach, DnsSuspended],
             DnsUnreachable => [DnsUnreachable, DnsChallenge, DnsPending],
             DnsProvider => [DnsProvider, DnsChallenge, DnsPending],
+            Cloud => [CloudOrder],
             DnsChallenge or Renewal => [Certificate],
             Validity or Trust or Checks => [cause, Reach, DnsSuspended],
             Reach => [DnsSuspended],
