@@ -7,8 +7,10 @@ export function codeEditor(label: string, name: string, text: string) {
   const input = make("textarea", { name, ...plainText, dir: "ltr", wrap: "off" });
   const lines = () => input.value.split("\n");
   const follow = () => numbers.scrollTo(0, input.scrollTop);
+  let frame = 0;
 
   function drawNumbers(marked = 0): void {
+    cancelAnimationFrame(frame);
     const all = lines().map((_, index) => `${index + 1}\n`);
     if (marked) numbers.replaceChildren(all.slice(0, marked - 1).join(""), make("mark", {}, all[marked - 1]), all.slice(marked).join(""));
     else numbers.replaceChildren(all.join(""));
@@ -29,7 +31,11 @@ export function codeEditor(label: string, name: string, text: string) {
 
   input.value = text;
   input.setSelectionRange(0, 0);
-  input.addEventListener("input", () => drawNumbers());
+  // Text from an input method causes an event for each of its lines.
+  input.addEventListener("input", () => {
+    cancelAnimationFrame(frame);
+    frame = requestAnimationFrame(() => drawNumbers());
+  });
   input.addEventListener("scroll", follow);
   drawNumbers();
   return { field: make("label", {}, make("span", {}, label), make("span", { class: "editor", dir: "ltr" }, numbers, input)), goTo };
