@@ -44,11 +44,12 @@ public sealed class PackageLifecycleTests
         await voter.WaitForUpgradeAsync(Servers.Length);
         await voter.WaitForStatusAsync("All servers run version 0.2.0");
         await world.FollowAsync("guides/upgrades.md", "upgrade-finish");
-        await AssertAllServeAsync(world, subscription, "0.2.0");
+        await AssertAllServeAsync(world, subscription, "0.2.0", "nexaloak doctor");
 
         await voter.RunAsync($"nexaloak upgrade {broken}");
         await voter.WaitForStatusAsync("0.3.0 does not start");
-        await AssertAllServeAsync(world, subscription, "0.2.0");
+        await AssertAllServeAsync(world, subscription, "0.2.0", "! grep '^wrong' <(nexaloak doctor) | grep -v '0.3.0 does not start'");
+        Assert.That((await voter.TryAsync("nexaloak doctor")).Text, Does.Match("(?m)^wrong +status .*0.3.0 does not start"));
         foreach (Server server in await Task.WhenAll(FirstFleet.Servers.Select(world.ServerAsync)))
         {
             Assert.That(await server.RunAsync("grep nexaloak /var/log/dpkg.log"), Does.Not.Contain("0.3.0"), "only the exit tries it");
@@ -61,13 +62,13 @@ public sealed class PackageLifecycleTests
         await RemoveAndPurgeAsync(exit);
     }
 
-    private static async Task AssertAllServeAsync(World world, Uri subscription, string version)
+    private static async Task AssertAllServeAsync(World world, Uri subscription, string version, string doctor)
     {
         await FirstFleet.AssertServesAsync(world, subscription, Servers);
         foreach (Server server in await Task.WhenAll(Servers.Select(world.ServerAsync)))
         {
             Assert.That(await server.InstalledVersionAsync(), Is.EqualTo(version), server.Name);
-            await server.WaitAsync("nexaloak doctor");
+            await server.WaitAsync(doctor);
         }
     }
 

@@ -25,6 +25,7 @@ internal static class ExemptOperations
             ),
             .. Because("The runs with a leaker call it.", "updateContainment updateSuspect"),
             .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),
+            .. Because("The simulated users buy nothing. PurchaseYearTests draws it.", "createPlan updatePlan deletePlan undoPurchase"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
             .. Because("The simulated users have no device limit.", "removeUserDevice setDevicePolicy"),
             .. Because("The simulated engines cannot be stopped by hand.", "startVpnService stopVpnService restartVpnService"),
