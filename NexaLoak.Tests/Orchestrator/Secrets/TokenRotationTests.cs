@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Emulators.Faults;
+using NexaLoak.Orchestrator.Features.Secrets;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Secrets;
@@ -35,7 +36,7 @@ public sealed class TokenRotationTests
                     return (await SetTokenAsync(files, "bad")).Errors.Any(line => line.Contains("6003", StringComparison.Ordinal));
                 },
                 "a token that Cloudflare rejects is refused");
-            await Eventually.HoldsAsync(() => DoctorIgnoresFileAsync(files), "doctor knows that the fleet has the token");
+            await Eventually.Holds(() => FleetTokenMarker.IsSet(files.Data), "the node notes that the fleet has the token");
         });
         files.Edit(root => root["dns"]!["api"] = after.ApiBaseAddress.ToString());
 

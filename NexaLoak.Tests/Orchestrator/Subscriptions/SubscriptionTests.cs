@@ -91,7 +91,7 @@ internal sealed class SubscriptionTests : VpnNodeTests
         Assert.That(shown, Does.EndWith("by v2rayNG/2.3.5"));
         string table = Path.Combine(Files.Root, "users.csv");
         await RunAsync("users", "export", table);
-        Assert.That(File.ReadLines(table), Has.One.EndsWith(",reset,subscriptionUrl").And.One.EndsWith($",monthly:5,{url}"));
+        Assert.That(File.ReadLines(table), Has.One.Contains(",reset,subscriptionUrl,").And.One.Contains($",monthly:5,{url},"));
     }
 
     [Test]
