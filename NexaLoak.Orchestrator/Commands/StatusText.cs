@@ -32,7 +32,7 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             return Wrap($"{status.Node} runs version {status.Version}, which has no health summary. Upgrade it.", 0, 0);
         }
 
-        VerdictStatus[] causes = [.. status.Problems?.Where(problem => problem.AbsorbedBy is null) ?? []];
+        VerdictStatus[] causes = [.. status.Problems?.Where(problem => problem is { AbsorbedBy: null, IsAdvice: false }) ?? []];
         return verdict.Level == "well" && status.Role != "exit" && !isVerbose ? Wrap(verdict.Headline, 0, 2)
             : causes.DefaultIfEmpty(verdict).SelectMany(cause => Problem(cause, isVerbose).Prepend("")).Skip(1);
     }

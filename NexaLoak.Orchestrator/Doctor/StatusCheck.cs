@@ -13,7 +13,7 @@ internal sealed class StatusCheck(NodeStatus status) : IDoctorCheck
         Task.FromResult(
             Finding.Combine([
                 .. from one in status.Problems ?? []
-                where one.AbsorbedBy is null
+                where one is { AbsorbedBy: null, IsAdvice: false }
                 select new Finding(
                     one.Level == "needs-you" ? FindingState.Wrong : FindingState.Hint,
                     $"{one.Headline}. {one.Doing} {one.You}"

@@ -19,6 +19,7 @@ public sealed class GrowingFleetTests
         await fleet.AddAsync(3);
         NodeStatus alone = (await fleet.StatusAsync(1))!;
         Assert.That($"{alone.Advice!.Single(advice => advice.Id == "voters").Message}", Does.Contain("nexaloak servers admit n2 n3"));
+        Assert.That(alone.Problems!.Single(problem => problem.IsAdvice).You, Does.Contain("nexaloak servers admit n2 n3"));
 
         ProgramResult admitted = await ProgramRun.RunAsync("admit", "n2", "n3", "--authority", fleet.Authority);
         admitted.Require();

@@ -195,9 +195,19 @@ internal sealed class PurchaseYearTests
 
     private async Task SaveUnchangedAsync()
     {
-        string before = (await SendAsync(_shop.Seller, "GET api/v2/users/anna")).Body;
+        string before = await ReadAsync();
         await SendAsync(_shop.Bot, "PUT api/user/anna", (await SendAsync(_shop.Bot, "GET api/user/anna")).Body);
-        Assert.That((await SendAsync(_shop.Seller, "GET api/v2/users/anna")).Body, Is.EqualTo(before));
+        Assert.That(await ReadAsync(), Is.EqualTo(before));
+
+        // The node records an earlier step's fetch of the subscription in the background.
+        async Task<string> ReadAsync()
+        {
+            JsonObject user = (await SendAsync(_shop.Seller, "GET api/v2/users/anna")).Json.AsObject();
+            user.Remove("lastFetchAt");
+            user.Remove("lastFetchApp");
+            user.Remove("connectionProblems");
+            return user.ToJsonString();
+        }
     }
 
     private async Task AddDataInShopAsync()

@@ -55,7 +55,7 @@ internal sealed class StatusReader(
             Domain = Domain(view.Fleet, own),
             Operations = [.. view.Fleet.Operations.Values.Select(operation => Operation(operation, DomainOf(view.Fleet, own)))],
             Verdict = Verdict(summary.Verdict),
-            Problems = [.. summary.Problems.Select(Verdict)],
+            Problems = [.. summary.Problems.Select(Verdict), .. AdviceAsProblems(view.Fleet, own)],
             Advice = Advise(view.Fleet, own),
             Picture = new PictureStatus(own.IsFresh, Moment(own.LeaderHeardUnixMs), Moment(FleetSummary.LastChangeUnixMs(view.Fleet))),
             Servers = Servers(view.Fleet, summary, status),
@@ -92,6 +92,11 @@ internal sealed class StatusReader(
     public AdviceResponse[] Advise(FleetData fleet, NodeView own) => own is { IsFresh: true, IsExit: false }
         ? [.. features.SelectMany(feature => feature.Advise(fleet, own))
             .Select(advice => new AdviceResponse(advice.Id, advice.Text, fleet.Alerts.Dismissed.Contains(advice.Id)))]
+        : [];
+
+    // Scripts and earlier command lines look for a lack of voters among the problems.
+    private static IEnumerable<VerdictStatus> AdviceAsProblems(FleetData fleet, NodeView own) => own is { IsFresh: true, IsExit: false }
+        ? SpareFindings.NotDismissed(fleet, own).Select(shortage => Verdict(shortage) with { IsAdvice = true })
         : [];
 
     /// <summary>What this node knows of its own.</summary>

@@ -14,6 +14,9 @@ internal sealed record VerdictStatus(string Level, string Headline, DateTimeOffs
 
     /// <summary>The headline of the cause if this problem is only its effect; otherwise <c>null</c>.</summary>
     public string? AbsorbedBy { get; init; }
+
+    /// <summary>Whether the status also lists it as advice. It then does not count for the verdict.</summary>
+    public bool IsAdvice { get; init; }
 }
 
 /// <summary>The texts of a <see cref="VerdictStatus"/>, with codes and arguments.</summary>
