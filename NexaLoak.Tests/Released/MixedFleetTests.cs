@@ -47,10 +47,10 @@ internal sealed class MixedFleetTests(string version) : SandboxedFleetTests(vers
             ProgramResult refusal = await Sandbox.RunAsync(CommandAt("n1", "upgrade finish"));
             Assert.That(refusal.ExitCode, Is.EqualTo(1));
             Assert.That(refusal.Errors, Has.Some.Contains("an older version runs on n3 and n4"));
-            ProgramResult edit = await Sandbox.RunAsync(CommandAt("n1", "servers edit n3 --title Bonn"));
+            ProgramResult edit = await Sandbox.RunAsync(CommandAt("n1", "users plans add monthly"));
             Assert.That(edit.Errors, Has.Some.Contains("run 'nexaloak upgrade finish'"));
             edit = await Sandbox.RunAsync(
-                [.. Current, "servers", "edit", "n3", "--title", "Bonn", "--config", Files.PathOf("n3/nexaloak.json")]);
+                [.. Current, "users", "plans", "add", "monthly", "--config", Files.PathOf("n3/nexaloak.json")]);
             Assert.That(edit.Errors, Has.Some.Contains("upgrade the node"));
             await AssertSameStateAsync();
         }
