@@ -383,7 +383,7 @@ export type LiveStatus = { servedBy: string; otherDashboards: ReadonlyArray<stri
 export type LiveTraffic = { hour: string; bytes: ReadonlyArray<number> };
 export type LiveTrafficStatus = { online: number; day: number; week: number; month: number; crashes: number; bans: number; text: string };
 export type LiveVerdictStatus = { level: string; headline: string; since: string | null; doing: string; you: string; code: string | null;
-    messages: VerdictMessages | null; absorbedBy: string | null };
+    messages: VerdictMessages | null; absorbedBy: string | null; isAdvice: boolean };
 export type LiveVotesStatus = { leader: string | null; term: number; voters: ReadonlyArray<string>; answering: ReadonlyArray<string>;
     needed: number };
 export type LiveVpnDocumentStatus = { version: number; author: string | null; node: string | null; setAt: string };
