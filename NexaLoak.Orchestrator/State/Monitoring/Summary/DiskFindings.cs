@@ -18,6 +18,6 @@ internal static class DiskFindings
             Message.Of("disk_full", $"The disk of {server:server} is nearly full"),
             0,
             Message.Of("disk_space_left", $"{free:free} MiB are free, and the node stops when it cannot write."),
-            Message.Of("free_disk_space", $"Free some space on {server:server}. 'du -xah /var | sort -h | tail' shows the largest files.")
+            Message.Of("free_disk_space", $"Free some space on {server:server}. 'du -ah /var | sort -h | tail' shows the largest files.")
         ).As(free < FullMib ? FindingKind.Disk : FindingKind.Independent, server);
 }
