@@ -84,10 +84,15 @@ internal sealed class InboundCheck(CheckSite site, CheckOptions options)
             return (CheckStage.Dns, $"{target.Host} does not resolve");
         }
 
-        // The engine may have a resolver of its own.
-        return (await tunnel.GetAsync(target, address, timeout, cancellationToken)).IsSuccess
-            ? (CheckStage.Dns, $"the engine reaches {target.Host} by its address, but not by its name")
-            : egress;
+        if (!(await tunnel.GetAsync(target, address, timeout, cancellationToken)).IsSuccess)
+        {
+            return egress;
+        }
+
+        // The engine may have a resolver of its own. Or it has only just started, and the name works now too.
+        return (await tunnel.GetAsync(target, address: null, timeout, cancellationToken)).IsSuccess
+            ? (CheckStage.None, "")
+            : (CheckStage.Dns, $"the engine reaches {target.Host} by its address, but not by its name");
     }
 
     private async Task<IPAddress?> ResolveAsync(string host, TimeSpan timeout, CancellationToken cancellationToken)
