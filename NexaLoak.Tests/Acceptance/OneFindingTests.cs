@@ -223,9 +223,8 @@ public sealed class OneFindingTests(int servers)
         await Task.WhenAll(
             _fleet.Servers.Select(server => server.RunAsync($"install -o nexaloak -m 600 $(ls -t /run/nexaloak/tls-*.pem | head -1) {Key}"))
         );
-        await Asked.RunAsync(
-            $$"""nexaloak vpn show | sed 's|${tls}|{{Key}}|' >own.json; nexaloak vpn set own.json; nexaloak vpn rollout --wait"""
-        );
+        await Asked.RunAsync($$"""nexaloak vpn show --template | sed 's|${tls}|{{Key}}|' >own.json""");
+        await Asked.RunAsync("nexaloak vpn set own.json; nexaloak vpn rollout --wait");
         await Asked.WaitForStatusAsync("All well");
         await Victim.RunAsync($"chown root {Key}");
     }

@@ -26,6 +26,7 @@ internal enum FindingKind
     Renewal,
     Certificate,
     OwnCertificate,
+    NewCertificate,
     Validity,
     Trust,
     Reach,

@@ -15,7 +15,7 @@ internal static class RootCauses
             Disk => [Node, Contact, Host, Config, Engine, Program, Degraded, .. Outage],
             SecretsKey => [Config, DnsProvider, DnsChallenge, Renewal, Certificate, Degraded, DnsPending],
             FleetTime => [DnsProvider, DnsChallenge, Renewal, Certificate, OwnCertificate, Validity, DnsPending],
-            ServerClock or Certificate or OwnCertificate => [Validity],
+            ServerClock or Certificate or OwnCertificate or NewCertificate => [Validity],
             Unconfirmed => [Contact],
             Contact => [Ipv6, Degraded, .. Outage],
             Host or TakenPort => [Config, Engine, Program, Degraded, .. Outage],

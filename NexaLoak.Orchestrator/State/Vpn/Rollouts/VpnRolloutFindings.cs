@@ -18,7 +18,12 @@ internal static class VpnRolloutFindings
         {
             Message headline = Message.Of("rolling_out", $"Rolling out {VpnRevisions.DescribeCandidate(fleet):change}");
             Message remedy = Message.Of("rollout_stuck", $"Run {Advised.CancelRollout():cancel}, and make the change again.");
-            yield return new Wait(headline, rollout.ProgressUnixMs, Progress(fleet), StallMs, remedy).At(view.NowUnixMs);
+            Verdict wait = new Wait(headline, rollout.ProgressUnixMs, Progress(fleet), StallMs, remedy).At(view.NowUnixMs);
+
+            // Servers present the old certificate until their turn.
+            yield return headline.Text.Contains(Secrets.SecretNames.DomainTls, StringComparison.Ordinal)
+                ? wait.As(FindingKind.NewCertificate, fleet.Nodes.Keys)
+                : wait;
         }
 
         foreach (Verdict finding in EngineFindings.Of(fleet, view))
