@@ -15,6 +15,7 @@ internal readonly record struct Comparison(int Weight, bool IsAsGood)
     public const int FullWeight = 60;
 
     private const int EnoughClients = 3;
+    private const int ManyClients = 6;
     private const int FarMs = 60;
     private const double FarRatio = 1.3;
     private const int NearMs = 35;
@@ -34,11 +35,17 @@ internal readonly record struct Comparison(int Weight, bool IsAsGood)
         // An app probes several servers at its start. If another has seen the same clients, and always nearer, one client is enough.
         uint nearest = others.Min(other => other.MedianRttMs);
         bool isPaired = others.Any(other => (own.ClientBits & ~other.ClientBits) == 0 && Exceeds(other.WorstRttMs, FarMs, FarRatio));
+
+        // A few clients may all have a long line of their own. That is likely if the other servers have such clients too.
+        bool mayBeChance = own.Clients < ManyClients && others.All(other => other.WorstRttMs >= own.BestRttMs);
         int weight =
             isPaired ? FullWeight
-            : Exceeds(nearest, FarMs, FarRatio) ? WeightOf(own.Clients)
-            : 0;
-        return new Comparison(weight, !Exceeds(nearest, NearMs, NearRatio));
+            : !Exceeds(nearest, FarMs, FarRatio) ? 0
+            : mayBeChance ? Math.Min(WeightOf(own.Clients), 1)
+            : WeightOf(own.Clients);
+
+        // A weak signal at another server's median client must not clear a far server.
+        return new Comparison(weight, !Exceeds(others.Min(other => other.BestRttMs), NearMs, NearRatio));
 
         bool Exceeds(uint rttMs, int marginMs, double ratio) => own.BestRttMs >= Math.Max((double)rttMs + marginMs, rttMs * ratio);
     }

@@ -1,11 +1,11 @@
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Quality;
 
 /// <summary>Accumulates the comparisons of one server in one network, for either distance or speed.</summary>
-internal sealed class Evidence
+/// <param name="maxTrust">How many good periods count in the server's favor.</param>
+internal sealed class Evidence(int maxTrust)
 {
-    // A server without a record is rated after a minute, and one that has been good for an hour after about a quarter of an hour.
+    // A server without a record is rated after a minute. Each good hour that counts delays that by a quarter of an hour.
     private const int MinBadPeriods = 2;
-    private const int MaxTrust = 120;
     private const int TrustPerBadPeriod = 4;
     private const int PeriodsToRecover = 20;
 
@@ -23,11 +23,11 @@ internal sealed class Evidence
     {
         if (period.Weight > 0)
         {
-            (_badWeight, _goodPeriods) = (Math.Min(_badWeight + period.Weight, MaxTrust * Comparison.FullWeight), 0);
+            (_badWeight, _goodPeriods) = (Math.Min(_badWeight + period.Weight, maxTrust * Comparison.FullWeight), 0);
         }
         else if (period.IsAsGood)
         {
-            (_badWeight, _goodPeriods, _trust) = (0, Math.Min(_goodPeriods + 1, PeriodsToRecover), Math.Min(_trust + 1, MaxTrust));
+            (_badWeight, _goodPeriods, _trust) = (0, Math.Min(_goodPeriods + 1, PeriodsToRecover), Math.Min(_trust + 1, maxTrust));
         }
 
         IsWorse = period.Weight > 0 && _badWeight >= (MinBadPeriods + (_trust / TrustPerBadPeriod)) * Comparison.FullWeight;

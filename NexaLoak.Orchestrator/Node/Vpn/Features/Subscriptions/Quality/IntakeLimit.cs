@@ -7,7 +7,7 @@ internal sealed class IntakeLimit
     /// <summary>The load of a server that reports an overload.</summary>
     public const int Overloaded = 1_000;
 
-    private const int Busy = 700;
+    private const int Busy = 750;
     private const int Target = 650;
     private const int Calm = 500;
     private const int ReliefMargin = 200;

@@ -18,8 +18,11 @@ internal sealed class RatingHistory
     // A confirmation is replicated at most this often.
     private const long RenewalMs = TimeSpan.MillisecondsPerHour;
 
-    private readonly Evidence _distance = new();
-    private readonly Evidence _speed = new();
+    private const int PeriodsPerHour = 120;
+
+    // A distance seldom changes, and a detour is less urgent than a throttle.
+    private readonly Evidence _distance = new(maxTrust: 4 * PeriodsPerHour);
+    private readonly Evidence _speed = new(maxTrust: PeriodsPerHour);
     private long _slowUnixMs;
 
     public long ComparedUnixMs { get; private set; }
