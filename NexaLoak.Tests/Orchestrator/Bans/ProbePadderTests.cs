@@ -70,6 +70,40 @@ internal sealed class ProbePadderTests
         Assert.That(traffic.OnHoldBytes, Is.EqualTo(ProbeBytes));
     }
 
+    [Test]
+    public void Pages_that_freeze_start_no_prepaid_period([Values] bool isAbandoned)
+    {
+        UserConnection[] open = [];
+        var refunds = new FrozenRefunds(_tracker, () => open, _credits);
+        List<TcpConnection> frozen = [];
+        UserTraffic traffic = UserTraffic.None;
+        for (int page = 0; page < 100; page++)
+        {
+            long now = _time.GetUtcNow().ToUnixTimeMilliseconds();
+            ulong charged = _credits.Deduct([(7, 1_000, 80_000)])[0].Down;
+            traffic = traffic with { OnHoldBytes = FirstUse.Excess(traffic, 1_000 + charged, now), SeenUnixMs = now };
+            Assert.That(traffic.OnHoldBytes, Is.LessThan(100_000));
+
+            frozen.Add(new TcpConnection(new IPEndPoint(Anna.Address, 6000 + page)) { Confirmed = 16_000, Queued = 64_000 });
+            open = isAbandoned ? [Own] : [Own with { Client = frozen[^1].Remote }, Neighbor];
+            refunds.Add(frozen);
+            _time.Advance(TimeSpan.FromSeconds(4));
+        }
+
+        Assert.That(_credits.Deduct([(7, 0, 500_000)])[0].Down, Is.EqualTo(420_000), "each connection is credited once");
+    }
+
+    [Test]
+    public async Task A_frozen_probe_is_not_credited_twice()
+    {
+        Stall();
+        await Padder(() => [Own]).BeginAsync(Anna);
+
+        new FrozenRefunds(_tracker, () => [Own], _credits).Add([new TcpConnection(Anna) { Queued = Padding }]);
+
+        Assert.That(_credits.Deduct([(7, 0, 3 * Padding)])[0].Down, Is.EqualTo(2 * Padding));
+    }
+
     private void Stall() => _tracker.Update([new TcpConnection(new IPEndPoint(Anna.Address, 1))], new Dictionary<string, uint>());
 
     private ProbePadder Padder(Func<IReadOnlyList<UserConnection>> list)

@@ -16,8 +16,20 @@ internal sealed class FreezeHost(
     ILogger<ProbeRelay> logger
 ) : IFreezeHost
 {
+    // Only a node that runs its engine has these services.
+    private OpenSessions Sessions => services.GetRequiredService<OpenSessions>();
+
+    private PaddingCredits Credits => services.GetRequiredService<TrafficMeter>().Padding;
+
+    private FrozenRefunds Refunds => field ??= new FrozenRefunds(tracker, Sessions.List, Credits);
+
     /// <inheritdoc/>
-    public List<TcpConnection> ReadFrozen(Func<int, bool> isPublicPort) => TcpTable.ReadFrozen(isPublicPort);
+    public List<TcpConnection> ReadFrozen(Func<int, bool> isPublicPort)
+    {
+        List<TcpConnection> frozen = TcpTable.ReadFrozen(isPublicPort);
+        Refunds.Add(frozen);
+        return frozen;
+    }
 
     /// <inheritdoc/>
     public IDisposable StartRelay(Action<Task> watch, CancellationToken cancellationToken)
@@ -44,9 +56,7 @@ internal sealed class FreezeHost(
 
     private async Task AcceptAsync(TcpListener listener, Action<Task> watch, CancellationToken cancellationToken)
     {
-        // Only a node that runs its engine has these services.
-        var owners = new ProbeOwners(services.GetRequiredService<OpenSessions>().List, time);
-        var padder = new ProbePadder(tracker, owners, services.GetRequiredService<TrafficMeter>().Padding);
+        var padder = new ProbePadder(tracker, new ProbeOwners(Sessions.List, time), Credits);
         var relay = new ProbeRelay(
             new UnixDomainSocketEndPoint($"\0{ProbeRoute.SocketName(site.LocalId)}"),
             padder.BeginAsync,

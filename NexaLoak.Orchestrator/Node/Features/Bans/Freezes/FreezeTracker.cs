@@ -70,6 +70,15 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
         }
     }
 
+    /// <summary>Whether a connection carries a padded probe that awaits its result.</summary>
+    public bool IsPadded(IPEndPoint source)
+    {
+        lock (_lock)
+        {
+            return _padded.ContainsKey(source);
+        }
+    }
+
     /// <summary>Whether an address's probes need <see cref="BeginProbe"/>. Otherwise they pass unchanged on every path.</summary>
     public bool DependsOnPath(IPAddress address)
     {
