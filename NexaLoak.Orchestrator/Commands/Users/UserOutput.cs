@@ -10,13 +10,27 @@ namespace NexaLoak.Orchestrator.Commands.Users;
 /// <summary>What a user command prints. Warnings go to standard error, because scripts take every line of the output for a link.</summary>
 internal sealed record UserOutput(string Text, IReadOnlyList<string> Links, IReadOnlyList<string> Warnings)
 {
+    // The user's own line and the links already say these.
+    private static readonly string?[] ShownInText =
+    [
+        "user_disabled",
+        "user_expired",
+        "user_quota_used",
+        "user_devices_refused",
+        "user_never_seen",
+        "user_no_link",
+        "no_vpn_config",
+    ];
+
     /// <summary>The output of <c>users show</c>.</summary>
     public static async Task<UserOutput> ShowAsync(OperatorClient node, string name, CancellationToken cancellationToken)
     {
         try
         {
             UserResponse user = await node.CallAsync(UserOperations.Get, new NameRequest(name), cancellationToken);
-            return Of(user, UserText.Details(user, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+            UserOutput output = Of(user, UserText.Details(user, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+            IEnumerable<Message> problems = user.ConnectionProblems?.Where(problem => !ShownInText.Contains(problem.Code)) ?? [];
+            return output with { Warnings = [.. output.Warnings, .. problems.Select(problem => UserText.Warning + problem.Text)] };
         }
         catch (OperatorException error) when (error.Error == ApiError.NotFound)
         {
