@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Membership.Locations;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Protos;
@@ -44,6 +46,27 @@ internal sealed class ChosenLocationTests
     }
 
     [Test]
+    public void The_operator_learns_of_a_location_without_a_working_server()
+    {
+        FleetData fleet = Fleet();
+
+        Assert.That(DeadLocations.Describe(Crash(fleet, "n4")), Is.Null, "Finland has another server");
+        Assert.That(DeadLocations.Describe(Crash(fleet, "n5"))?.Text, Does.StartWith($"No server works in {Germany}. "));
+        Assert.That(DeadLocations.Describe(fleet.Nodes.Keys.Aggregate(fleet, Crash)), Is.Null, "'auto' would not help");
+    }
+
+    [TestCase("n4", "frankfurt", "Frankfurt")]
+    [TestCase("n4", "Bonn", "Bonn")]
+    [TestCase("n5", "FRANKFURT", "FRANKFURT")]
+    public void A_title_in_another_case_joins_its_location(string server, string typed, string stored)
+    {
+        FleetData fleet = Fleet();
+        fleet = fleet with { Nodes = fleet.Nodes.SetItem("n5", fleet.Nodes["n5"] with { Title = "Frankfurt" }) };
+
+        Assert.That(LocationOperations.KnownSpelling(typed, server, fleet), Is.EqualTo(stored));
+    }
+
+    [Test]
     public void A_list_of_links_gains_no_entry()
     {
         string links = Body("links", fleet => Crash(WithName(fleet, isForUsers: false), "n5"));
@@ -82,6 +105,13 @@ internal sealed class ChosenLocationTests
     {
         var pool = new Pool("de", GermanName, 0, 0, Strategy.Unspecified) { IsForUsers = isForUsers };
         return fleet with { Pools = fleet.Pools with { Pools = fleet.Pools.Pools.Add("de", pool) } };
+    }
+
+    private static FleetData Fleet()
+    {
+        FleetData state = FleetData.Empty;
+        Body("links", fleet => state = fleet);
+        return state;
     }
 
     private static FleetData Crash(FleetData fleet, string server) =>

@@ -1,7 +1,9 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Quality;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
@@ -19,7 +21,7 @@ internal sealed class SubscriptionsModule : IFeatureModule
         node.OnVoters(services => services.AddSingleton<SubscriptionDesk>());
         node.OnVoters(services => services.AddSingleton<PendingFetches>().AddSingleton<DeviceAdmission>().AddController<FetchReporter>());
         node.OnEveryNode(services => services.AddSingleton<ITcpStatistics, KernelTcpStatistics>().AddController<QualityReporter>());
-        node.OnVoters(services => services.AddController<RatingController>());
+        node.OnVoters(services => services.AddController<RatingController>().AddSingleton<IStatusSource, DeadLocations>());
         node.OnExitNodes(services => services.AddSingleton(new SubscriptionCache()).AddSingleton<ISubscriptions, ExitSubscriptions>());
         node.OnEveryNode(services =>
             services.AddController<AdminSiteController>().AddSingleton<IAdminSite>(all => all.GetRequiredService<AdminSiteController>())

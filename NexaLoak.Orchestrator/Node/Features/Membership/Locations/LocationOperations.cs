@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Locations;
@@ -26,7 +27,7 @@ internal static class LocationOperations
         var edit = new EditServer { Name = request.Name };
         if (request.Title is not null || request.Clears(nameof(request.Title)))
         {
-            edit.Title = TypedTitle.Parse(request.Title ?? "");
+            edit.Title = KnownSpelling(TypedTitle.Parse(request.Title ?? ""), request.Name, context.Fleet);
         }
 
         if (request.Country is not null || request.Clears(nameof(request.Country)))
@@ -41,6 +42,13 @@ internal static class LocationOperations
 
         await context.SendAsync(new Command { EditServer = edit });
         return Describe(request, context);
+    }
+
+    /// <summary>Another server's spelling of the title, because apps would list two. A server may still respell its own.</summary>
+    public static string KnownSpelling(string title, string server, FleetData fleet)
+    {
+        FleetNode[] alike = [.. fleet.Nodes.Values.Where(node => node.Title.Equals(title, StringComparison.OrdinalIgnoreCase))];
+        return alike.Length == 0 || alike.Any(node => node.Name == server || node.Title == title) ? title : alike[0].Title;
     }
 
     private static ServerLocationResponse Describe(UpdateServerRequest request, RequestContext context) =>

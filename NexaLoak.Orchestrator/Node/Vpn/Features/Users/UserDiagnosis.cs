@@ -61,6 +61,7 @@ internal static class UserDiagnosis
             : isOutdated
                 ? Message.Of("user_app_outdated", $"The VPN config is newer than the app's copy. Update the subscription in the app.")
             : null,
+            DeadLocations.Describe(fleet),
             .. SlowServerFindings.ForUser(Disclosure.ToSubscription(fleet, account?.Number ?? 0)),
         ];
         return causes.OfType<Message>();
