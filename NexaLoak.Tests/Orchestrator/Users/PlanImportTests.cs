@@ -27,12 +27,7 @@ internal sealed class PlanImportTests : IDisposable
             ResetDays = 7,
             Devices = 2,
         };
-        _fleet.Send(
-            new Command
-            {
-                SavePlan = new SavePlan { Plan = plan, IsNew = true },
-            }
-        );
+        Save(plan, isNew: true);
     }
 
     public void Dispose() => _fleet.Dispose();
@@ -58,6 +53,58 @@ internal sealed class PlanImportTests : IDisposable
     {
         Assert.That(_fleet.Import(table).Complete, Is.EqualTo(isComplete));
         Assert.That(_fleet["dora"].Plan, Is.EqualTo("gold"));
+    }
+
+    [Test]
+    public void A_corrected_plan_supplies_its_limits([Values("", ",expires,quota")] string columns, [Values("Мсяц", "trial")] string wrong)
+    {
+        Save(
+            new PlanRecord
+            {
+                Name = "trial",
+                TermMs = Day,
+                QuotaBytes = 1,
+            },
+            isNew: true
+        );
+        string cells = columns.Length == 0 ? "" : ",,";
+        _fleet.Import($"name,plan{columns}\ndora,{wrong}{cells}");
+
+        Assert.That(_fleet.Import($"name,plan{columns}\ndora,Месяц{cells}", new(Update: true)).Complete);
+
+        Assert.That(_fleet["dora"] is { Plan: "Месяц", ExpiresUnixMs: Now + (30 * Day), QuotaBytes: 50, ResetDays: 7, Devices: 2 });
+    }
+
+    [Test]
+    public void A_changed_plan_leaves_the_rows_that_were_imported_before()
+    {
+        const string Table = "name,plan,expires,quota\ndora,Месяц,,";
+        _fleet.Import(Table);
+        FleetUser before = _fleet["dora"];
+        Save(
+            new PlanRecord
+            {
+                Name = "Месяц",
+                TermMs = Day,
+                QuotaBytes = 1,
+            },
+            isNew: false
+        );
+
+        _fleet.Import(Table, new(Overwrite: true));
+
+        Assert.That(_fleet["dora"], Is.EqualTo(before));
+    }
+
+    [Test]
+    public void An_account_without_a_plan_keeps_its_limits_when_a_row_names_one()
+    {
+        _fleet.Import("name,expires\ndora,90d");
+
+        UserImportResponse report = _fleet.Import("name,plan\ndora,Месяц", new(Update: true));
+
+        Assert.That(_fleet["dora"] is { Plan: "Месяц", ExpiresUnixMs: Now + (90 * Day), QuotaBytes: 0 });
+        Assert.That(report.Users.Single().Notes, Has.One.Contains("until a renewal"));
     }
 
     [Test]
@@ -105,6 +152,14 @@ internal sealed class PlanImportTests : IDisposable
 
         Assert.That(Balance.Of(_fleet["anna"], _fleet.Inner.Fleet.Traffic, Now + (days * Day)).LeftBytes, Is.EqualTo(left));
     }
+
+    private void Save(PlanRecord plan, bool isNew) =>
+        _fleet.Send(
+            new Command
+            {
+                SavePlan = new SavePlan { Plan = plan, IsNew = isNew },
+            }
+        );
 
     private void RenewAnna()
     {

@@ -19,6 +19,9 @@ internal sealed record SheetRow(bool HasTerm, bool HasUuid = false)
     /// <summary>The import's settings that a row with a plan leaves empty.</summary>
     public IReadOnlyList<string> Unstated { get; init; } = [];
 
+    /// <summary>Those of them that the plan has supplied.</summary>
+    public IReadOnlyList<ImportSetting> FromPlan { get; init; } = [];
+
     /// <summary>Whether the plan's time starts with the first use; <c>null</c> if the row leaves that to the plan.</summary>
     public bool? IsOnHold { get; init; }
 
@@ -45,8 +48,23 @@ internal sealed record SheetRow(bool HasTerm, bool HasUuid = false)
         }
 
         (row.Plan, row.TermMs) = (plan.Name, Unstated.Count > 0 ? plan.TermMs : row.TermMs);
-        return this with { HasTerm = HasTerm || (Unstated.Contains("expiry") && row.ExpiresUnixMs > 0), Unstated = [] };
+        return this with
+        {
+            HasTerm = HasTerm || (Unstated.Contains("expiry") && row.ExpiresUnixMs > 0),
+            Unstated = [],
+            FromPlan = [.. PlanSettings.Intersect(Unstated).Select(ImportSetting.Named)],
+        };
     }
+
+    /// <summary>
+    /// The plan's settings that an existing user takes. An account keeps what it has bought, so there are some only if the row corrects the
+    /// plan of an earlier import, or if that plan did not exist yet.
+    /// </summary>
+    public IEnumerable<ImportSetting> CorrectionsFor(FleetUser local, UserRecord row) =>
+        local.Plan.Length == 0 || local.History.Entries.Any(entry => entry.Kind is PurchaseKind.Sale or PurchaseKind.Renewal) ? []
+        : local.TermMs == 0 ? FromPlan.Where(setting => setting.IsUnset(local.ToRecord()))
+        : local.Plan == row.Plan ? []
+        : FromPlan;
 
     /// <summary>Completes what a row states less exactly than an existing user has it, so that a repeated import changes nothing.</summary>
     public void Align(UserRecord row, FleetUser local, long nowUnixMs)

@@ -204,10 +204,15 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     private ImportedUserResponse Merge(PanelUser user, UserRecord file, FleetUser local, ImportBaseline baseline)
     {
         user.Row?.Align(file, local, nowUnixMs);
-        foreach (ImportSetting setting in user.Omitted)
+        ImportSetting[] corrections = [.. user.Row?.CorrectionsFor(local, file) ?? []];
+        foreach (ImportSetting setting in user.Omitted.Union(user.Row?.FromPlan ?? []).Except(corrections))
         {
             setting.Copy(local.ToRecord(), file);
         }
+
+        bool keepsLimits = user.Row is { FromPlan.Count: > 0 } && corrections.Length == 0;
+        string[] notes = keepsLimits && file.Plan != local.Plan ? [$"the limits stay until a renewal applies the plan {file.Plan}"] : [];
+        file.TermMs = keepsLimits ? local.TermMs : file.TermMs;
 
         // Other panels know no plans.
         if (file is { Plan: "", TermMs: 0 })
@@ -258,7 +263,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         }
 
         _names.Add(local.Name);
-        return new(local.Name, merge.Applied.Count > 0 ? "updated" : "unchanged", merge.Applied, [.. user.Lost, .. merge.Pending], []);
+        return new(local.Name, merge.Applied.Count > 0 ? "updated" : "unchanged", merge.Applied, [.. user.Lost, .. merge.Pending], notes);
     }
 
     private uint[] LinksOf(PanelUser user) =>

@@ -62,6 +62,9 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
 
     private readonly string _unset = Value(new UserRecord());
 
+    /// <summary>Whether a user has no value for it.</summary>
+    public bool IsUnset(UserRecord user) => Value(user) == _unset;
+
     /// <summary>The setting of this name.</summary>
     public static ImportSetting Named(string name) => All.Single(setting => setting.Name == name);
 
