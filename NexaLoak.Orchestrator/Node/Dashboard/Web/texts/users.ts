@@ -186,6 +186,11 @@ export const users = {
   "Not seen for 30 days": ["Не заходили 30 дней", "30 روز بدون اتصال", "30 天未上线"],
   "Note": ["Заметка", "یادداشت", "备注"],
   "Nothing has been changed yet.": ["Пока ничего не изменено.", "هنوز چیزی تغییر نکرده است.", "尚未做任何更改。"],
+  "Nothing was changed, because the purchases of {name} have just changed. Open the dialog again.": [
+    "Ничего не изменено: покупки {name} только что изменились. Откройте окно заново.",
+    "چیزی تغییر نکرد، چون خریدهای {name} همین حالا تغییر کرده است. پنجره را دوباره باز کنید.",
+    "未做任何更改，因为 {name} 的购买记录刚刚发生了变化。请重新打开对话框。",
+  ],
   "Nothing was changed, because {name} is now another account or has new links. Open the dialog again.": [
     "Ничего не изменено: {name} теперь другой аккаунт или получил новые ссылки. Откройте окно заново.",
     "چیزی تغییر نکرد، چون {name} اکنون حساب دیگری است یا لینک‌های تازه دارد. پنجره را دوباره باز کنید.",

@@ -72,11 +72,14 @@ export const changedSettings = (values: Values) => ({
   ...values.isEdited("note") && { note: values.text("note") },
 });
 
-/** While a dialog is open, the name may pass to another account. */
-async function requireSameAccount({ name, createdAt, uuid }: User): Promise<void> {
+/** While a dialog is open, the name may pass to another account, or a shop bot may book the same payment. */
+export async function requireSameAccount({ name, createdAt, uuid, purchases }: User, { withPurchases = false } = {}): Promise<void> {
   const current = await call("GET /users/{name}", { name });
   if (current.createdAt !== createdAt || current.uuid !== uuid) {
     throw new Error(t("Nothing was changed, because {name} is now another account or has new links. Open the dialog again.", { name }));
+  }
+  if (withPurchases && current.purchases?.[0]?.id !== purchases?.[0]?.id) {
+    throw new Error(t("Nothing was changed, because the purchases of {name} have just changed. Open the dialog again.", { name }));
   }
 }
 

@@ -7,7 +7,7 @@ import { ask, askAfter } from "../ui/task.js";
 import { actions, button, hint, isolated } from "../ui/widgets.js";
 import { dataField, timeAndData } from "./addition.js";
 import { balancePhrases, balanceText, outcome } from "./balance.js";
-import { aboutUser, usualDays, usualTerms } from "./editor.js";
+import { aboutUser, requireSameAccount, usualDays, usualTerms } from "./editor.js";
 import { chosenPlan, fetchPlans, planOptions } from "./plans.js";
 
 /** One way to renew an account. */
@@ -47,6 +47,7 @@ export const renew = (user: User) => askAfter(t("{action}: {name}", { action: t(
       actions(button(t("Other terms…"), () => renewOnOtherTerms(current, plans)))),
     route: "POST /users/{name}/extend",
     confirm: undefined,
+    verify: () => requireSameAccount(current, { withPurchases: true }),
     request: values => requestFor(offers[Number(values.text("offer"))]),
     done: balanceText,
   };
