@@ -52,7 +52,7 @@ internal static class SpareFindings
                         + $"the loss of one"
                 ),
                 0,
-                "",
+                Message.Of("others_are_exits", $"The other servers are exit nodes, which do not vote."),
                 AdmitNew(fleet, chosen, view)
             );
         }
@@ -84,7 +84,7 @@ internal static class SpareFindings
                     ? Message.Of("few_spares", $"The fleet has only {spares:count} of {view.WantedSpares:wanted} spare voters")
                     : Message.Of("no_spare", $"The fleet has no spare voter"),
                 0,
-                "",
+                Message.Of("only_admitted", $"Only an admitted server can take over from a lost voter."),
                 AdmitNew(fleet, healthy, view)
             );
         }
