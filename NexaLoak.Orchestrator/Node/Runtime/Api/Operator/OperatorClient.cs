@@ -164,8 +164,9 @@ internal sealed class OperatorClient : IDisposable
                 // An exit node answers with the same status, but names the voters instead.
                 bool lacksMethod = answer.StatusCode == HttpStatusCode.MethodNotAllowed
                     && text.Contains(ApiError.MethodNotAllowed.Code, StringComparison.Ordinal);
+                bool lacksRoute = answer.StatusCode == HttpStatusCode.NotFound && text.Contains(ApiV2.NoRoute, StringComparison.Ordinal);
                 throw new OperatorException(
-                    text.Length > 0 && !lacksMethod ? MessageIn(text, answer.Content.Headers.ContentType?.MediaType)
+                    text.Length > 0 && !lacksMethod && !lacksRoute ? MessageIn(text, answer.Content.Headers.ContentType?.MediaType)
                     : $"The node does not support this command (HTTP {(int)answer.StatusCode}). "
                         + "Run it on a voter, or upgrade the node if it runs another version.")
                 {

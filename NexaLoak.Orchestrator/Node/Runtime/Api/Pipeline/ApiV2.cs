@@ -12,6 +12,9 @@ internal static partial class ApiV2
     /// <summary>What all its paths begin with.</summary>
     public const string Prefix = "/api/v2";
 
+    /// <summary>Begins the error for an unknown route, also in earlier versions.</summary>
+    public const string NoRoute = "No such route on this node.";
+
     /// <summary>Adds the routes of operations. Their v1 adapters and their OpenAPI entries follow.</summary>
     public static void MapOperations(this IEndpointRouteBuilder routes, params ApiOperation[] operations)
     {
@@ -57,10 +60,7 @@ internal static partial class ApiV2
                         ApiError.NotFound,
                         referral.Message
                     ),
-                    StatusCodes.Status404NotFound => new(
-                        ApiError.NotFound,
-                        $"No such route on this node. A voter lists all at {Prefix}/docs."
-                    ),
+                    StatusCodes.Status404NotFound => new(ApiError.NotFound, $"{NoRoute} A voter lists all at {Prefix}/docs."),
                     StatusCodes.Status405MethodNotAllowed => new(ApiError.MethodNotAllowed, $"Use one of: {http.Response.Headers.Allow}."),
                     _ => null,
                 };
