@@ -101,9 +101,10 @@ internal sealed class ClockFleetTests
     private static async Task JumpAsync(EmbeddedFleet fleet, IServiceProvider[] nodes, int wrong, SkewedClock clock, TimeSpan skew)
     {
         string name = nodes[wrong].GetRequiredService<NodeDescription>().Name;
-        string expected = nodes.Length == 1
-            ? $"The clock of {name} has jumped by 40 days"
-            : $"The clock of {name} is {(skew > TimeSpan.Zero ? "40 days ahead" : "40 days behind")}";
+        string expected =
+            nodes.Length == 1
+                ? $"The clock of {name} has jumped by 40 days"
+                : $"The clock of {name} is {(skew > TimeSpan.Zero ? "40 days ahead" : "40 days behind")}";
         clock.Skew = skew + (TimeSpan.FromHours(1) * Math.Sign(skew.Ticks));
         await Eventually.Holds(
             () =>

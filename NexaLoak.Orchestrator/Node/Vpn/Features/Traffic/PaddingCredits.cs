@@ -1,6 +1,6 @@
 namespace NexaLoak.Orchestrator.Features.Traffic;
 
-/// <summary>The padding of probes, and the data of frozen connections. The engine counts both as the user's download. Thread-safe.</summary>
+/// <summary>Probes' padding and frozen connections' data, which the engine counts as the user's download. Thread-safe.</summary>
 internal sealed class PaddingCredits(TimeProvider time)
 {
     /// <summary>The most for one user within a minute. A client could otherwise abort probes to collect free traffic.</summary>
