@@ -81,17 +81,20 @@ internal sealed class FakeRaft : IRaft
     public void Show(Role role, ulong term, TimeSpan leadingFor = default, params PeerStatus[] peers)
     {
         (Role before, ulong termBefore) = (Status.Role, Status.Term);
-        if ((role, term) != (before, termBefore))
+        bool isChange = (role, term) != (before, termBefore);
+        if (isChange)
         {
             _lose();
-            if (role == Role.Leader)
-            {
-                var leadership = new CancellationTokenSource();
-                (LeadershipToken, _lose) = (leadership.Token, leadership.Cancel);
-            }
         }
 
+        // Whoever gets the new token must also see the new term, as after a real node's read barrier.
         Volatile.Write(ref _status, Status with { Role = role, Term = term, LeadingFor = leadingFor, Peers = peers });
+        if (isChange && role == Role.Leader)
+        {
+            var leadership = new CancellationTokenSource();
+            (LeadershipToken, _lose) = (leadership.Token, leadership.Cancel);
+        }
+
         _events.Publish(new RoleChanged(before, role, term));
     }
 
