@@ -37,7 +37,10 @@ internal sealed class DeadLocations : IStatusSource
     {
         if (Describe(fleet) is { } problem)
         {
-            Message remedy = Message.Of("same_location", $"A server with the same title and country takes them over at their next update.");
+            Message remedy = Message.Of(
+                "same_location",
+                $"To move them at their next update, remove the failed servers, or give another that location's title and country."
+            );
             yield return new Advice("location", Message.Join(" ", problem, remedy));
         }
     }
