@@ -71,10 +71,12 @@ public sealed partial class RaftNode
         }
 
         _core.OnSnapshotSaved(snapshot, _compaction.LimitsFor(snapshot, _core.LogBase.Index));
+
+        // A caller may read the status as soon as its call ends.
+        PublishView();
         EndSnapshotCalls(snapshot);
         _apply.LookForSnapshot();
         LogSnapshotTaken(snapshot.Id, snapshot.Size);
-        PublishView();
         Tell(new SnapshotTaken(snapshot));
     }
 
@@ -90,10 +92,10 @@ public sealed partial class RaftNode
         (_snapshotFailures, _snapshotFailure) = (_snapshotFailures + 1, error);
         LogSnapshotAbandoned(error, _snapshotFailures, _core.LogBase.Index);
         _apply.OnSnapshotLost();
+        PublishView();
         FailSnapshotCalls(error);
         _exports?.OnFailed(error, retryAt: _ticksSeen + ForwardTicks);
         _apply.LookForSnapshot();
-        PublishView();
     }
 
     private void OnStagingFailed(SnapshotMetadata snapshot, Exception error)
@@ -125,9 +127,9 @@ public sealed partial class RaftNode
         if (_ready.Restore is { } snapshot)
         {
             _restore = snapshot;
+            PublishView();
             EndSnapshotCalls(snapshot);
             LogSnapshotInstalled(snapshot.Id, snapshot.Size);
-            PublishView();
             Tell(new SnapshotInstalled(snapshot));
         }
     }
