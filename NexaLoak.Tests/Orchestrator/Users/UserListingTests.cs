@@ -62,6 +62,35 @@ public sealed class UserListingTests
         }
     }
 
+    [Test]
+    public void The_pages_of_a_long_list_make_up_the_whole_list([Values("name", "expires")] string sort, [Values] bool descending)
+    {
+        var random = new Random(1);
+        IEnumerable<UserRecord> users = Enumerable
+            .Range(0, 200)
+            .Select(_ => new UserRecord
+            {
+                Name = $"user{random.Next()}",
+                Id = Guid.NewGuid().ToString(),
+                ExpiresUnixMs = Now + (random.Next(1, 9) * Day),
+            });
+        _fleet.Send(new Command { SaveUsers = new SaveUsers { Users = { users } } });
+        var request = new ListUsersRequest(Limit: 1_000) { Sort = sort, Descending = descending };
+        string[] whole = Names(request).Split(' ');
+        Assert.That(whole, Has.Length.EqualTo(203));
+
+        string? cursor = null;
+        for (int offset = 0; offset < whole.Length; offset += 7)
+        {
+            Page<UserResponse> page = Read(request with { Limit = 7, Cursor = cursor });
+            Assert.That(page.Items.Select(user => user.Name), Is.EqualTo(whole[offset..(offset + 7)]));
+            Assert.That(Names(request with { Limit = 7, Offset = offset }).Split(' '), Is.EqualTo(whole[offset..(offset + 7)]));
+            cursor = page.NextCursor;
+        }
+
+        Assert.That(cursor, Is.Null);
+    }
+
     [TestCase(" ANN ", "anna")]
     [TestCase("علی", "ben")]
     [TestCase("ABCDEF12", "ben")]

@@ -27,14 +27,29 @@ internal static class UserPages
 
         // In order of number, consecutive traffic lookups hit the same memory, which makes them several times faster.
         ListPosition[] positions = ArrayPool<ListPosition>.Shared.Rent(fleet.Users.Users.Count);
-        (int total, int count) = (0, 0);
+        int wanted = (int)Math.Min((request.Offset ?? 0L) + limit, fleet.Users.Users.Count);
+        (int total, int remaining, int count) = (0, 0, 0);
+        ListPosition? last = null;
         foreach (FleetUser user in fleet.Users.ByNumber.Values.Where(filter.Matches))
         {
             total++;
             var position = new ListPosition(valueOf(user), user.Name);
-            if (after is null || position.CompareTo(after.Value) * direction > 0)
+            if (after is not null && position.CompareTo(after.Value) * direction <= 0)
+            {
+                continue;
+            }
+
+            remaining++;
+            if (last is null || position.CompareTo(last.Value) * direction < 0)
             {
                 positions[count++] = position;
+            }
+
+            // Once the page's end is known so far, one comparison rules out most users.
+            if (count == 4 * wanted)
+            {
+                SortRange(positions.AsSpan(0, count), wanted - 1, wanted, direction);
+                (last, count) = (positions[wanted - 1], wanted);
             }
         }
 
@@ -43,7 +58,7 @@ internal static class UserPages
         SortRange(positions.AsSpan(0, count), first, end, direction);
         FleetUser[] page = Array.ConvertAll(positions[first..end], position => fleet.Users.Users[position.Name]);
         ArrayPool<ListPosition>.Shared.Return(positions, clearArray: true);
-        string? next = end < count ? new ListPosition(valueOf(page[^1]), page[^1].Name).ToCursor(sort) : null;
+        string? next = end < remaining ? new ListPosition(valueOf(page[^1]), page[^1].Name).ToCursor(sort) : null;
         return new Page<UserResponse>([.. page.Select(user => UserMapping.ToResponse(user, fleet, nowUnixMs))], total, next);
     }
 
