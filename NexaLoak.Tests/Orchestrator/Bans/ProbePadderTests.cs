@@ -80,17 +80,26 @@ internal sealed class ProbePadderTests
         for (int page = 0; page < 100; page++)
         {
             long now = _time.GetUtcNow().ToUnixTimeMilliseconds();
-            ulong charged = _credits.Deduct([(7, 1_000, 80_000)])[0].Down;
+            ulong charged = _credits.Deduct([(7, 1_000, 40_000)])[0].Down;
             traffic = traffic with { OnHoldBytes = FirstUse.Excess(traffic, 1_000 + charged, now), SeenUnixMs = now };
-            Assert.That(traffic.OnHoldBytes, Is.LessThan(100_000));
+            Assert.That(traffic.OnHoldBytes, Is.LessThan(50_000));
 
-            frozen.Add(new TcpConnection(new IPEndPoint(Anna.Address, 6000 + page)) { Confirmed = 16_000, Queued = 64_000 });
+            frozen.Add(new TcpConnection(new IPEndPoint(Anna.Address, 6000 + page)) { Confirmed = 16_000, Queued = 24_000 });
             open = isAbandoned ? [Own] : [Own with { Client = frozen[^1].Remote }, Neighbor];
             refunds.Add(frozen);
             _time.Advance(TimeSpan.FromSeconds(4));
         }
 
-        Assert.That(_credits.Deduct([(7, 0, 500_000)])[0].Down, Is.EqualTo(420_000), "each connection is credited once");
+        Assert.That(_credits.Deduct([(7, 0, 500_000)])[0].Down, Is.EqualTo(460_000), "each connection is credited once");
+    }
+
+    [Test]
+    public void A_large_page_is_credited_with_what_waits_in_the_engine()
+    {
+        new FrozenRefunds(_tracker, () => [Own], _credits).Add([new TcpConnection(Anna) { Confirmed = 16_000, Queued = 64_000 }]);
+
+        Assert.That(_credits.Deduct([(7, 0, 400_000)]), Is.EqualTo([(0, 0, 400_000)]));
+        Assert.That(_credits.Deduct([(7, 0, 400_000)])[0].Down, Is.InRange(1, 400_000));
     }
 
     [Test]

@@ -11,6 +11,10 @@ namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
 /// <param name="credits">Gets the bytes.</param>
 internal sealed class FrozenRefunds(FreezeTracker tracker, Func<IReadOnlyList<UserConnection>> list, PaddingCredits credits)
 {
+    // A socket with this much in its queue may be full. The engine has then counted more, which waits in its own buffers.
+    private const int FullQueueBytes = 32 << 10;
+    private const int EngineBufferBytes = 512 << 10;
+
     private HashSet<IPEndPoint> _known = [];
 
     /// <summary>Credits the connections that have frozen since the last call. Call it before the tracker's update.</summary>
@@ -26,7 +30,8 @@ internal sealed class FrozenRefunds(FreezeTracker tracker, Func<IReadOnlyList<Us
             UserConnection[] exact = [.. neighbors.Where(one => one.Client.Equals(connection.Remote))];
             if ((exact.Length > 0 ? exact : neighbors).Select(one => FleetUsers.NumberIn(one.Label)).Distinct().ToArray() is [var user])
             {
-                credits.Add(user, (int)Math.Min(connection.Confirmed + connection.Queued, PaddingCredits.MaxBytes));
+                ulong buffered = connection.Queued < FullQueueBytes ? 0UL : EngineBufferBytes;
+                credits.Add(user, (int)Math.Min(connection.Confirmed + connection.Queued + buffered, PaddingCredits.MaxBytes));
             }
         }
     }
