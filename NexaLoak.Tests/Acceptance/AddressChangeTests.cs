@@ -93,7 +93,7 @@ public sealed class AddressChangeTests
         await server.BootAsync();
         await server.WaitForStatusAsync("nexaloak servers address set");
         Assert.That((await server.TryAsync("nexaloak doctor")).Text, Does.Match("(?m)^wrong +address .*nexaloak servers address set n1="));
-        await world.FollowAsync("getting-started/first-fleet.md", "new-address");
+        await world.FollowAsync("guides/servers.md", "new-address");
 
         await FirstFleet.AssertServesAsync(world, FirstFleet.SubscriptionIn(printed), "n1");
         await server.RunAsync("nexaloak doctor");
