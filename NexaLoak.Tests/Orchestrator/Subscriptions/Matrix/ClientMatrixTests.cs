@@ -9,7 +9,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
 
-/// <summary>Every link and profile entry of a real node, through real clients. docs/guides/clients.md has the results.</summary>
+/// <summary>Every link and profile entry of a real node, through real clients. docs/guides/clients.md names the versions.</summary>
 [Platform("Linux")]
 [Parallelizable(ParallelScope.All)]
 public sealed class ClientMatrixTests
