@@ -20,6 +20,7 @@ internal static class Ipv6Probes
     /// Up if any prober reaches the address, because the others may have a broken route themselves. Down if all fail. Without a prober, the
     /// server's own test counts: it announces its address only while that test passes.
     /// </summary>
+    /// <remarks>If the only two servers with IPv6 cannot reach each other, nothing shows which is at fault, so both are down.</remarks>
     public static ServiceState StateOf(FleetData fleet, string target)
     {
         bool?[] results = [.. ProbersOf(fleet, target).Select(prober => ResultOf(fleet, prober, target))];

@@ -6,6 +6,7 @@ namespace NexaLoak.Orchestrator.Features.Dns;
 internal sealed class NameTurn(string name, ReconcileRound round, ReconcilerOptions options, ulong term, TimeProvider time)
 {
     // A write of the previous leader may arrive as late as its time limit allows; look again after that.
+    // Cloudflare has no compare-and-set that could reject such a write.
     private TimeSpan _relist = options.RequestTimeout + options.MaxConfirmationAge < options.RelistInterval
         ? options.RequestTimeout + options.MaxConfirmationAge
         : options.RelistInterval;

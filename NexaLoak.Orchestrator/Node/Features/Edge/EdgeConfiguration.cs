@@ -36,6 +36,7 @@ internal static class EdgeConfiguration
     {
         // An entry server forwards whatever the exits serve on the port, also a fragmented ClientHello. It keeps a user on one exit,
         // because XHTTP spreads a session over connections. Its checks cross a border, where packets get lost.
+        // No proxy sends the PROXY protocol, because the exits serve direct clients on the same port.
         (string balance, string accepted, string route, int fall) = settings.IsEntry
             ? ("source\n  hash-type consistent", "req.len gt 0", $"default_backend {Everywhere}", 5)
             : ("leastconn", "req.ssl_hello_type 1", $"use_backend %[req.ssl_sni,lower,map({map},{Everywhere})]", 2);

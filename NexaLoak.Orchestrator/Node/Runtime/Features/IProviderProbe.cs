@@ -7,6 +7,7 @@ internal interface IProviderProbe
     IEnumerable<string> Providers { get; }
 
     /// <summary>Makes one request that changes nothing, within a time limit.</summary>
+    /// <remarks>A token that can read but not write therefore passes.</remarks>
     /// <returns>The error; empty if the service can be used, or only asks to slow down.</returns>
     Task<string> CheckAsync(string provider, CancellationToken cancellationToken);
 }

@@ -11,6 +11,7 @@ namespace NexaLoak.Orchestrator.Features.Bans.Freezes;
 /// Watches for stalled connections, and leads apps' probes through the <see cref="ProbeRelay"/> while anyone is suspect. At other times,
 /// and after the node has stopped, probes depend only on the engine.
 /// </summary>
+/// <remarks>If the node hangs or crashes while probes pass through it, they fail, and apps take their next path until it is back.</remarks>
 internal sealed class FreezeController(
     FreezeTracker tracker,
     IFreezeHost host,

@@ -8,6 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// Recognizes the fleet's servers by the name in their certificate, as a user's app does. All servers run the same config, so this
 /// server's own inbound shows which name to expect.
 /// </summary>
+/// <remarks>It cannot recognize a stranger without TLS or REALITY, or one that uses the same third-party REALITY target.</remarks>
 internal sealed class PortIdentifier(CheckSite site, VpnSettings settings, VpnSite vpn, RunningConfiguration configuration)
     : IPortIdentifier
 {

@@ -46,6 +46,7 @@ internal static class GuestFile
             $"PublicKey = {fleet.Mesh.Members[guest.Gate].Key.ToBase64()}",
             $"PresharedKey = {guest.SharedKey.ToBase64()}",
             $"Endpoint = {gate.Address}:{MeshAddresses.LinkPort}",
+            // WireGuard routes a network to only one peer, so a guest cannot have a second gateway.
             .. Lines(own[Peer], $"AllowedIPs = {PrivateAddress.Network}", $"PersistentKeepalive = {KeepAliveSeconds}"),
             "",
         ]);

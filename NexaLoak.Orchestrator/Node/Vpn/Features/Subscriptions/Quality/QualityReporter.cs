@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Quality;
 
 /// <summary>Reads the TCP statistics of the VPN port, and reports them by network while the server has clients.</summary>
+/// <remarks>Only downloads are measured, because a server cannot tell a throttled upload from a slow sender.</remarks>
 internal sealed class QualityReporter(
     ITcpStatistics statistics,
     INetworks networks,

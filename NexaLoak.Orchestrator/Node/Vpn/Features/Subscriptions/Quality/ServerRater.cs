@@ -43,6 +43,7 @@ internal sealed class ServerRater
         return command.Servers.Count > 0 ? command : null;
     }
 
+    // Only the CPU counts. A server whose link fills up first is rated as slow instead.
     private static int LoadOf(FleetData fleet, string server, long nowUnixMs) =>
         Overload.IsReported(fleet, server) ? IntakeLimit.Overloaded
         : fleet.Vitals.GetValueOrDefault(server) is { } vitals && vitals.IsFresh(nowUnixMs) ? (int)vitals.Processor
