@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Compatibility.Panels;
@@ -24,6 +26,7 @@ internal sealed partial record PanelAnswer(SubscriptionForm Form, string[] Links
         new(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxBytes };
 
     /// <exception cref="HttpRequestException">There is no answer in time.</exception>
+    /// <exception cref="SubscriptionRefusedException">The server denies this request.</exception>
     /// <exception cref="InvalidDataException">It is no subscription.</exception>
     public static async Task<PanelAnswer> FetchAsync(HttpClient http, string url, string agent, CancellationToken cancellationToken)
     {
@@ -35,15 +38,38 @@ internal sealed partial record PanelAnswer(SubscriptionForm Form, string[] Links
             Dictionary<string, string> headers = response
                 .Headers.NonValidated.Concat(response.Content.Headers.NonValidated)
                 .ToDictionary(header => header.Key.ToLowerInvariant(), header => header.Value.ToString());
-            return response.IsSuccessStatusCode
-                ? Read(System.Text.Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellationToken)).Trim(), headers)
-                : throw new InvalidDataException($"It answers with HTTP {(int)response.StatusCode}.");
+
+            // 3x-ui sends this header with HTTP 404.
+            if (headers.GetValueOrDefault("x-hwid-not-supported") == "true")
+            {
+                throw new SubscriptionRefusedException("It requires a hardware ID.", needsHardwareId: true);
+            }
+
+            if (!response.IsSuccessStatusCode)
+            {
+                string status = $"It answers with HTTP {(int)response.StatusCode}.";
+                throw response.StatusCode < HttpStatusCode.InternalServerError
+                    ? new SubscriptionRefusedException(status)
+                    : new InvalidDataException(status);
+            }
+
+            return Read(
+                System.Text.Encoding.UTF8.GetString(await response.Content.ReadAsByteArrayAsync(cancellationToken)).Trim(),
+                headers
+            );
         }
         catch (TaskCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
             throw new HttpRequestException($"It does not answer within {Timeout.TotalSeconds:0} s.", error);
         }
     }
+
+    /// <summary>Whether another URL may work after an error of <see cref="FetchAsync"/>, because the listener could be reached.</summary>
+    public static bool MayConcernOneUrl(Exception error) =>
+        error
+            is SubscriptionRefusedException
+                or InvalidDataException
+                or HttpRequestException { InnerException: not (SocketException or OperatorException) };
 
     private static PanelAnswer Read(string body, Dictionary<string, string> headers)
     {

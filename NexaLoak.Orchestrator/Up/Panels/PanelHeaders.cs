@@ -43,12 +43,18 @@ internal static class PanelHeaders
         }
 
         var branding = new UpdateBrandingRequest();
-        PanelSample first = reference.Samples[0];
+        if (reference.Samples is not [var first, ..])
+        {
+            return branding;
+        }
+
+        bool isAlone = reference.Samples.All(other => other.Url == first.Url);
         foreach ((string name, string value) in first.Answer.Headers.Where(header => !PanelUrls.IsOwnHeader(header.Key)))
         {
             bool isPersonal =
                 reference.Samples.Any(other => other.Answer.Headers.GetValueOrDefault(name) != value)
-                || value.Contains(first.Url.Split('/')[^1], StringComparison.Ordinal)
+                || value.Contains(first.Token, StringComparison.Ordinal)
+                || (isAlone && first.IsMentionedIn(Uri.UnescapeDataString(Decode(value))))
                 || name == "content-disposition";
             if (name == Interval)
             {
@@ -108,11 +114,12 @@ internal static class PanelHeaders
 
     private static string Text(string value) => FleetRules.ToText(value, FleetLimits.NameLength);
 
+    private static string Decode(string header) =>
+        header.StartsWith(Encoded, StringComparison.Ordinal) ? PastedLink.FromBase64(header[Encoded.Length..]) ?? "" : header;
+
     private static string ReadTitle(string header, PanelSetup setup)
     {
-        string title = header.StartsWith(Encoded, StringComparison.Ordinal)
-            ? PastedLink.FromBase64(header[Encoded.Length..]) ?? ""
-            : header;
+        string title = Decode(header);
         string kept = FleetRules.ToText(title, SubscriptionDesk.TitleLength);
         setup.Notes.AddRange(kept == title ? [] : [$"The subscription's title is shortened to '{kept}'."]);
         return kept;

@@ -1,22 +1,21 @@
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
 
 /// <summary>What the running panel gives its customers: the reference for the fleet's answers.</summary>
-/// <param name="Samples">The links of some customers of each kind.</param>
+/// <param name="Samples">The links of some customers of each kind; empty if the panel refuses them all.</param>
 /// <param name="Forms">The format that each app gets, by its user agent.</param>
 internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, SubscriptionForm> Forms)
 {
-    // Two customers show what depends on the customer.
-    private const int SamplesPerKind = 2;
-    private const int MaxSamples = 40;
+    private const int CustomersPerFormat = 2;
 
-    /// <summary>Asks the panel. <c>null</c> if no customer can get a subscription from it, which the setup then says.</summary>
-    /// <exception cref="OperatorException">It does not answer, or its answer cannot be read.</exception>
+    /// <summary>The tags of the inbounds whose links are unknown, which the setup reports as a loss.</summary>
+    public string[] UnknownInbounds { get; private init; } = [];
+
+    /// <summary>Asks the panel. <c>null</c> if it serves no subscriptions, which the setup then says.</summary>
+    /// <exception cref="OperatorException">It fails for several customers, not just for one.</exception>
     public static async Task<PanelReference?> FetchAsync(
         PanelSnapshot snapshot,
         IPanelNetwork network,
@@ -25,8 +24,8 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
         CancellationToken cancellationToken
     )
     {
-        PanelUser[] chosen = Choose(snapshot, nowUnixMs);
-        if (snapshot.Setup.Subscription is not { } listener || chosen.Length == 0)
+        var sampler = new PanelSampler(snapshot, nowUnixMs);
+        if (snapshot.Setup.Subscription is not { } listener || !sampler.HasCustomers)
         {
             snapshot.Setup.Notes.Add(
                 "No active customer has a subscription URL, so the panel's hosts and external proxies are unknown, and new links lead "
@@ -38,22 +37,17 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
         using HttpClient http = PanelAnswer.CreateClient(network.ConnectTo(listener));
         try
         {
-            List<PanelSample> samples = [];
-            foreach (PanelUser user in chosen)
+            PanelSample[] samples = await sampler.FetchAsync(http, listener.Prefix(domain), cancellationToken);
+            if (samples is [])
             {
-                string url = listener.Prefix(domain) + snapshot.TokenOf(user, nowUnixMs);
-                PanelAnswer answer = await PanelAnswer.FetchAsync(http, url, SubscriptionQuery.OwnAgent, cancellationToken);
-                samples.Add(
-                    answer.Form is SubscriptionForm.Links
-                        ? new PanelSample(url, snapshot.SharingUrlWith(user), answer)
-                        : throw new InvalidDataException("It gives an unknown app a profile instead of links.")
-                );
+                return new(samples, DefaultForms()) { UnknownInbounds = sampler.UnknownInbounds };
             }
 
+            List<PanelSample> customers = [.. samples.DistinctBy(sample => sample.Url).Take(CustomersPerFormat)];
             Dictionary<string, PanelAnswer> byAgent = [];
             foreach (string agent in AppAgents.All)
             {
-                if (await TryFetchAsync(http, samples[0].Url, agent, cancellationToken) is { } answer)
+                if (await TryFetchAsync(http, listener.Prefix(domain), customers, agent, cancellationToken) is { } answer)
                 {
                     byAgent[agent] = answer;
                 }
@@ -62,12 +56,12 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
             List<PanelAnswer?> profiles = [.. byAgent.Values];
             foreach ((string path, _) in listener.FixedPaths)
             {
-                string url = (listener with { Path = path }).Prefix(domain) + snapshot.TokenOf(chosen[0], nowUnixMs);
-                profiles.Add(await TryFetchAsync(http, url, SubscriptionQuery.OwnAgent, cancellationToken));
+                string prefix = (listener with { Path = path }).Prefix(domain);
+                profiles.Add(await TryFetchAsync(http, prefix, customers, SubscriptionQuery.OwnAgent, cancellationToken));
             }
 
-            ProfileTuning.Report([.. profiles.Select(answer => answer?.Tuning ?? default)], [.. samples], snapshot.Setup);
-            return new([.. samples], byAgent.ToDictionary(app => app.Key, app => app.Value.Form));
+            ProfileTuning.Report([.. profiles.Select(answer => answer?.Tuning ?? default)], samples, snapshot.Setup);
+            return new(samples, byAgent.ToDictionary(app => app.Key, app => app.Value.Form)) { UnknownInbounds = sampler.UnknownInbounds };
         }
         catch (HttpRequestException error) when (error.InnerException is SocketException)
         {
@@ -92,40 +86,41 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
     public IEnumerable<string> AppsWith(Func<SubscriptionForm, bool> matches) =>
         Forms.Where(app => matches(app.Value)).Select(app => ClientApps.Find(app.Key)!.Name);
 
-    private static async Task<PanelAnswer?> TryFetchAsync(HttpClient http, string url, string agent, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await PanelAnswer.FetchAsync(http, url, agent, cancellationToken);
-        }
-        catch (InvalidDataException)
-        {
-            // Customers get nothing there today, so there is nothing to keep.
-            return null;
-        }
-    }
+    // By default, both panels give links to the apps that run Xray. A profile would replace their users' own routing rules.
+    private static Dictionary<string, SubscriptionForm> DefaultForms() =>
+        AppAgents
+            .All.Where(agent => ClientApps.Find(agent)!.Form is SubscriptionForm.Xray)
+            .ToDictionary(agent => agent, _ => SubscriptionForm.Links);
 
-    // One customer of each inbound comes first, so that the limit leaves out no inbound.
-    private static PanelUser[] Choose(PanelSnapshot snapshot, long nowUnixMs)
+    // A panel may fail to write one customer's profile. That customer moves to the end, so that a timeout is awaited only once.
+    private static async Task<PanelAnswer?> TryFetchAsync(
+        HttpClient http,
+        string prefix,
+        List<PanelSample> customers,
+        string agent,
+        CancellationToken cancellationToken
+    )
     {
-        HashSet<string> uncovered = [.. snapshot.Setup.UserInbounds.Select(inbound => inbound.Tag)];
-        PanelUser[] kinds =
-        [
-            .. snapshot
-                .Users.Where(user => user is { Error: null, Record.PanelToken.Length: > 0 })
-                .Where(user => user.Inbounds.Any(inbound => uncovered.Contains(inbound.Tag)))
-                .Where(user => snapshot.InFleet(user, nowUnixMs).IsServed(nowUnixMs))
-                .GroupBy(KindOf)
-                .SelectMany(same => same.Take(SamplesPerKind))
-                .OrderByDescending(user => user.Inbounds.Count),
-        ];
-        PanelUser[] covering = Array.FindAll(kinds, user => uncovered.RemoveWhere(tag => user.Inbounds.Any(one => one.Tag == tag)) > 0);
-        return [.. covering.Union(kinds).Take(Math.Max(covering.Length, MaxSamples))];
-    }
+        int unanswered = 0;
+        foreach (PanelSample customer in customers.ToArray())
+        {
+            try
+            {
+                return await PanelAnswer.FetchAsync(http, prefix + customer.Token, agent, cancellationToken);
+            }
+            catch (Exception error) when (PanelAnswer.MayConcernOneUrl(error))
+            {
+                if (error is HttpRequestException && ++unanswered == CustomersPerFormat)
+                {
+                    throw;
+                }
 
-    private static string KindOf(PanelUser user)
-    {
-        FleetUser limits = FleetUser.From(user.Record);
-        return $"{string.Join('\n', user.Inbounds)} {limits.QuotaBytes > 0} {limits.ExpiresUnixMs > 0} {limits.HoldMs > 0}";
+                customers.Remove(customer);
+                customers.Add(customer);
+            }
+        }
+
+        // Customers get nothing there today, so there is nothing to keep.
+        return null;
     }
 }

@@ -1,8 +1,6 @@
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
-using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Xray.Config;
 using NexaLoak.Orchestrator.Xray.Links;
@@ -29,15 +27,15 @@ internal sealed class PanelReview
             .ToDictionary(user => user.Record.Id, user => snapshot.InFleet(user, nowUnixMs));
         Array.ForEach(readable, user => tally.Add(user.Links, owners[user.Record.Id]));
         Losses.AddRange(new[] { tally.Losses }.OfType<string>());
-        ReviewUsers(new ImportPlan(FleetData.Empty with { AgreedKinds = CommandKinds.Known }, new UserImportRequest(), nowUnixMs));
+        ReviewUsers();
 
-        // A test would start an on-hold period, and may count as a device.
+        // A test would start an on-hold period.
         (PanelUser User, FleetUser Owner)[] testers =
         [
             .. readable
                 .Select(user => (User: user, Owner: owners[user.Record.Id]))
                 .Where(one => one.Owner.IsServed(nowUnixMs) && one.Owner.HoldMs == 0)
-                .OrderBy(one => one.Owner.Devices > 0),
+                .OrderBy(one => TestRisk.Of(one.User, snapshot, nowUnixMs)),
         ];
         AccessOffer offer = AccessOffer.Of(access)!;
         var hosts = new HostReview(conversion.Hosts, offer, domain, user => snapshot.InFleet(user, nowUnixMs));
@@ -45,7 +43,11 @@ internal sealed class PanelReview
         Notes.AddRange(hosts.Notes);
         Probes.AddRange(hosts.Probes);
         ReviewInbounds(access, offer, conversion, testers);
-        ReviewSubscription(domain, conversion.Reference);
+        if (conversion.Reference is { } reference && snapshot.Setup.Subscription is { } listener)
+        {
+            ReviewSubscription(domain, reference, listener);
+            ChooseSubscription(domain, reference, listener, testers.Select(one => one.User), nowUnixMs);
+        }
     }
 
     /// <summary>What keeps working.</summary>
@@ -60,12 +62,19 @@ internal sealed class PanelReview
     /// <summary>Customers' links for each inbound, and a subscription URL.</summary>
     public List<PanelProbe> Probes { get; } = [];
 
-    private static string Some(IEnumerable<string> names) =>
+    /// <summary>Other customers' links, in case the panel's Xray refuses the customers of <see cref="Probes"/>.</summary>
+    public List<PanelProbe> SpareProbes { get; } = [];
+
+    /// <summary>A URL at the panel's listener that the fleet must answer; <c>null</c> for none.</summary>
+    public string? SubscriptionUrl { get; private set; }
+
+    /// <summary>The first names, and the number of the others.</summary>
+    public static string Some(IEnumerable<string> names) =>
         string.Join(", ", names.Take(MaxNames)) + (names.Count() > MaxNames ? $" and {names.Count() - MaxNames} more" : "");
 
-    private void ReviewUsers(ImportPlan plan)
+    private void ReviewUsers()
     {
-        ImportedUserResponse[] results = Array.ConvertAll(_snapshot.Users, plan.Plan);
+        ImportedUserResponse[] results = Array.ConvertAll(_snapshot.Users, _snapshot.ImportOf);
         Kept.Add($"{results.Count(user => user.Result == "added")} of {Plural.Of(results.Length, "user")}, with their limits and usage");
         var differences =
             from user in results
@@ -104,17 +113,11 @@ internal sealed class PanelReview
 
             Kept.Add($"the saved links of the inbound {name} ({InboundReport.Summary(server)})");
             PanelHost[] hosts = Array.FindAll(conversion.Hosts, host => host.Inbound == name);
-            if (hosts.Length == 0 && conversion.Reference is not null)
+            if (hosts.Length == 0 && conversion.Reference?.UnknownInbounds.Contains(inbound.Tag) == false)
             {
                 Notes.Add($"No sampled subscription of the panel lists the inbound {name}. The fleet's have a direct link to it.");
             }
 
-            if (hosts.Any(host => host.IsOwn))
-            {
-                continue;
-            }
-
-            // No link of the panel can be tested on this server, so a direct one shows whether the inbound works.
             IEnumerable<ClientServer> links =
                 from tester in testers
                 from granted in tester.User.Inbounds
@@ -127,20 +130,27 @@ internal sealed class PanelReview
                     ServerName = link.ServerName == OldLinkCheck.AnyHost ? access.Names[0] : link.ServerName.Split(',')[0],
                     ShortId = link.ShortId.Split(',')[^1],
                 };
-            Probes.AddRange(links.Take(1).Select(link => new PanelProbe($"a direct link to the inbound {name}", ClientLinks.Of(link))));
+
+            // If no link of the panel can be tested on this server, a direct one shows whether the inbound works.
+            string? tested = Array.Find(hosts, host => host.IsOwn)?.Link.Server.Id;
+            if (tested is null && links.FirstOrDefault() is { } direct)
+            {
+                Probes.Add(new PanelProbe($"a direct link to the inbound {name}", ClientLinks.Of(direct)));
+                tested = direct.Id;
+            }
+
+            if (links.FirstOrDefault(link => !link.Id.Equals(tested, StringComparison.OrdinalIgnoreCase)) is { } spare)
+            {
+                SpareProbes.Add(new PanelProbe($"another customer's link to the inbound {name}", ClientLinks.Of(spare)));
+            }
         }
     }
 
-    private void ReviewSubscription(string domain, PanelReference? reference)
+    private void ReviewSubscription(string domain, PanelReference reference, PanelSubscription listener)
     {
-        if (reference is null || _snapshot.Setup.Subscription is not { } listener)
-        {
-            return;
-        }
-
         string? prefix = listener.PublicPrefix(domain);
         string urls = prefix is null ? $"that your proxy passes to {listener.Place}" : $"at {prefix}";
-        Kept.Add($"the subscription URLs {urls}, in the format that each app gets today");
+        Kept.Add($"the subscription URLs {urls}{(reference.Samples is [] ? "" : ", in the format that each app gets today")}");
         Notes.Add(
             $"Lists of links also get entries titled 'Any server'. They use the name {domain}, and so survive a change of addresses."
         );
@@ -152,9 +162,28 @@ internal sealed class PanelReview
                 : "The fleet's own URLs, which 'nexaloak users show' prints, work at every server.";
             Notes.Add($"While {host} leads only to this server, old subscription URLs fail if it is lost. {remedy}");
         }
+    }
 
-        // The usual recipes serve the panel under the same name as the links.
-        string token = reference.Samples[0].Url.Split('/')[^1];
-        Probes.Add(new PanelProbe("the subscription URL", $"{prefix ?? $"https://{domain}/{listener.Path.Trim('/')}/"}{token}"));
+    // The fleet does not know the URL of a user whom the import skips.
+    private void ChooseSubscription(
+        string domain,
+        PanelReference reference,
+        PanelSubscription listener,
+        IEnumerable<PanelUser> testers,
+        long nowUnixMs
+    )
+    {
+        if (Array.Find(reference.Samples, one => one.Users.Any(_snapshot.IsImported)) is { } sample)
+        {
+            // The usual recipes serve the panel under the same name as the links.
+            string prefix = listener.PublicPrefix(domain) ?? $"https://{domain}/{listener.Path.Trim('/')}/";
+            Probes.Add(new PanelProbe("the subscription URL", prefix + sample.Token));
+            SubscriptionUrl = sample.Url;
+        }
+        else if (testers.FirstOrDefault(user => user.Record.PanelToken.Length > 0 && _snapshot.IsImported(user)) is { } user)
+        {
+            // The panel may refuse this URL, but the fleet ignores hardware IDs after a takeover.
+            SubscriptionUrl = listener.Prefix(domain) + _snapshot.TokenOf(user, nowUnixMs);
+        }
     }
 }

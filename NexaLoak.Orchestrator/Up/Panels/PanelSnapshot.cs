@@ -2,6 +2,10 @@ using System.IO.Compression;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Up.Preflight;
@@ -17,6 +21,8 @@ namespace NexaLoak.Orchestrator.Up.Panels;
 internal sealed record PanelSnapshot(string Archive, PanelSetup Setup, PanelUser[] Users, PanelLinks Links, string? SigningKey)
 {
     private const string Manual = "To move by hand, create the fleet on another server, and run 'nexaloak users import'.";
+
+    private readonly Lazy<Dictionary<PanelUser, ImportedUserResponse>> _imports = new(() => PlanImport(Users));
 
     /// <summary>The groups of the users who need one for an inbound, with commas.</summary>
     public Dictionary<string, string> Groups { get; } = InboundGroups.Assign(Setup, [.. Users.Where(user => user.Error is null)]);
@@ -74,6 +80,11 @@ internal sealed record PanelSnapshot(string Archive, PanelSetup Setup, PanelUser
     public PanelUser[] SharingUrlWith(PanelUser user) =>
         SigningKey is null ? Array.FindAll(Users, one => one.Error is null && one.Record.PanelToken == user.Record.PanelToken) : [user];
 
+    /// <summary>What an import into a new fleet does with a user.</summary>
+    public ImportedUserResponse ImportOf(PanelUser user) => _imports.Value[user];
+
+    public bool IsImported(PanelUser user) => ImportOf(user).Result == "added";
+
     /// <summary>A user as the fleet will have it.</summary>
     public FleetUser InFleet(PanelUser user, long nowUnixMs) =>
         Quota.Judge(
@@ -84,6 +95,13 @@ internal sealed record PanelSnapshot(string Archive, PanelSetup Setup, PanelUser
             FleetTraffic.None,
             nowUnixMs
         );
+
+    private static Dictionary<PanelUser, ImportedUserResponse> PlanImport(PanelUser[] users)
+    {
+        FleetData fleet = FleetData.Empty with { AgreedKinds = CommandKinds.Known };
+        var plan = new ImportPlan(fleet, new UserImportRequest(), DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        return users.ToDictionary(user => user, plan.Plan);
+    }
 
     private static string Pack(string database, JsonObject? config)
     {

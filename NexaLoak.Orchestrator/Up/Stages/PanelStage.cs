@@ -45,7 +45,7 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
                 await node.CallAsync(BrandingOperations.Update, conversion.Branding, cancellationToken);
             }
 
-            await HandOverAsync(snapshot.Setup, conversion.Reference, review.Probes, cancellationToken);
+            await HandOverAsync(snapshot.Setup, review, cancellationToken);
         }
 
         PanelSnapshot latest = await panel.TakeSnapshotAsync(cancellationToken);
@@ -99,14 +99,9 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
 
     private static bool IsUsable(string result) => result is LinkTest.Works or LinkTest.Untrusted;
 
-    private async Task HandOverAsync(
-        PanelSetup setup,
-        PanelReference? reference,
-        List<PanelProbe> probes,
-        CancellationToken cancellationToken
-    )
+    private async Task HandOverAsync(PanelSetup setup, PanelReview review, CancellationToken cancellationToken)
     {
-        (PanelProbe[] working, string[] before) = await TestPanelAsync(probes, cancellationToken);
+        (PanelProbe[] working, string[] before) = await TestPanelAsync(review, cancellationToken);
         string[] failed = [];
         progress.Detail($"stopping {Kind}, and taking its ports");
         await panel.Service.HandOverAsync(Server, setup, TestFleetAsync, cancellationToken);
@@ -125,7 +120,11 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
         async Task<bool> TestFleetAsync()
         {
             failed = Worse(await TestAsync(working, results => Worse(results) is [], cancellationToken));
-            if (failed is [] && reference is not null && await FindSubscriptionErrorAsync(setup, reference, cancellationToken) is { } error)
+            if (
+                failed is []
+                && review.SubscriptionUrl is { } url
+                && await FindSubscriptionErrorAsync(setup, url, cancellationToken) is { } error
+            )
             {
                 failed = [$"the subscriptions at {setup.Subscription!.Place} ({error.TrimEnd('.')})"];
             }
@@ -138,9 +137,16 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
     }
 
     /// <returns>The probes that work while the panel serves, and their results.</returns>
-    private async Task<(PanelProbe[], string[])> TestPanelAsync(List<PanelProbe> probes, CancellationToken cancellationToken)
+    private async Task<(PanelProbe[], string[])> TestPanelAsync(PanelReview review, CancellationToken cancellationToken)
     {
+        List<PanelProbe> probes = [.. review.Probes];
         string[] results = await TestAsync(probes, results => results.All(IsUsable), cancellationToken);
+        if (!probes.Where((_, index) => IsUsable(results[index])).Any(probe => probe.IsVpnLink))
+        {
+            probes.AddRange(review.SpareProbes);
+            results = [.. results, .. await TestAsync(review.SpareProbes, results => results.All(IsUsable), cancellationToken)];
+        }
+
         PanelProbe[] working = [.. probes.Where((_, index) => IsUsable(results[index]))];
         if (probes.Any(probe => probe.IsVpnLink) && !working.Any(probe => probe.IsVpnLink))
         {
@@ -172,7 +178,7 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
     }
 
     // The link tests cannot reach a local listener or a Unix socket.
-    private async Task<string?> FindSubscriptionErrorAsync(PanelSetup setup, PanelReference reference, CancellationToken cancellationToken)
+    private async Task<string?> FindSubscriptionErrorAsync(PanelSetup setup, string url, CancellationToken cancellationToken)
     {
         using HttpClient http = PanelAnswer.CreateClient(panel.Service.ConnectTo(setup.Subscription!));
         return await Polling.UntilAsync(FetchAsync, error => error is null, TestTimeout, cancellationToken, RetryMs);
@@ -181,10 +187,10 @@ internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, Oper
         {
             try
             {
-                await PanelAnswer.FetchAsync(http, reference.Samples[0].Url, SubscriptionQuery.OwnAgent, cancellationToken);
+                await PanelAnswer.FetchAsync(http, url, SubscriptionQuery.OwnAgent, cancellationToken);
                 return null;
             }
-            catch (Exception error) when (error is HttpRequestException or InvalidDataException)
+            catch (Exception error) when (error is HttpRequestException or SubscriptionRefusedException or InvalidDataException)
             {
                 return error.Message;
             }

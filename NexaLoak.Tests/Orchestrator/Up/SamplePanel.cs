@@ -73,8 +73,26 @@ internal sealed class SamplePanel : IPanelFiles, IDisposable
         using (database)
         {
             Assert.That(raw.sqlite3_exec(database, sql, out string error), Is.Zero, error);
+            if (_kind == PanelSearch.Xui)
+            {
+                ReadHardwareLimits(database);
+            }
         }
 
         return File.ReadAllBytes(file);
+    }
+
+    // The highest limit among a subscription's enabled clients holds for all of them.
+    private void ReadHardwareLimits(sqlite3 database)
+    {
+        const string Query = "SELECT sub_id, max(limit_hwid) FROM clients WHERE enable AND limit_hwid > 0 GROUP BY sub_id";
+        Assert.That(raw.sqlite3_prepare_v2(database, Query, out sqlite3_stmt rows), Is.Zero);
+        using (rows)
+        {
+            while (raw.sqlite3_step(rows) == raw.SQLITE_ROW)
+            {
+                Subscriptions.HardwareLimits[raw.sqlite3_column_text(rows, 0).utf8_to_string()] = raw.sqlite3_column_int64(rows, 1);
+            }
+        }
     }
 }

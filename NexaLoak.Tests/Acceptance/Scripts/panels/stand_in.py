@@ -69,16 +69,22 @@ class UnixServer(ThreadingHTTPServer):
         path.chmod(0o666)
 
 
-def serve(place, chain, key, find_links, headers):
-    """Serves find_links(host, path) in the background: over HTTPS on a port, or over HTTP on a Unix socket."""
+def serve(place, chain, key, find_links, headers, admit=lambda *_: (True, [])):
+    """Serves find_links(host, path) in the background: over HTTPS on a port, or over HTTP on a Unix socket.
+
+    admit(path, hardware_id) tells whether the device may have them, and which headers are set to true."""
 
     class Handler(BaseHTTPRequestHandler):
         def do_GET(self):
-            links = find_links(self.headers.get("Host", "").split(":")[0], self.path.split("?")[0])
+            path = self.path.split("?")[0]
+            is_admitted, flags = admit(path, self.headers.get("X-HWID", "").strip())
+            links = find_links(self.headers.get("Host", "").split(":")[0], path) if is_admitted else []
             body = base64.b64encode("\n".join(links).encode())
             self.send_response(200 if links else 404)
             self.send_header("Content-Type", "text/plain; charset=utf-8")
             self.send_header("Content-Length", str(len(body)))
+            for name in flags:
+                self.send_header(name, "true")
             if links:
                 self.send_header("Subscription-Userinfo", "upload=0; download=0; total=0; expire=0")
                 for name, value in headers.items():

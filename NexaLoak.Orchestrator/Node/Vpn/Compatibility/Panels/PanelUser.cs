@@ -23,6 +23,9 @@ internal sealed class PanelUser
     /// <summary>The user's links in the panel, without credentials. An empty one stands for those that the file lacks.</summary>
     public IReadOnlyList<string> Links { get; set; } = [];
 
+    /// <summary>Whether the panel limits the user's hardware IDs, and may therefore refuse a request without one.</summary>
+    public bool HasHardwareLimit { get; private set; }
+
     /// <summary>When the user was last online; 0 if unknown.</summary>
     public long SeenUnixMs { get; set; }
 
@@ -123,6 +126,7 @@ internal sealed class PanelUser
     {
         if (devices > 0)
         {
+            HasHardwareLimit = true;
             Record.Devices = Record.Devices > 0 ? Record.Devices : devices;
             Notes.Add("hardware IDs are not imported: devices register again if 'nexaloak users devices mode' is count");
         }

@@ -1,4 +1,4 @@
--- The database of 3x-ui 3.6, with two inbounds and three customers. All keys are for tests only.
+-- The database of 3x-ui 3.7, with two inbounds and three customers. All keys are for tests only.
 PRAGMA foreign_keys=OFF;
 BEGIN TRANSACTION;
 
@@ -254,6 +254,11 @@ INSERT INTO clients VALUES(2,'ben','p6d4h8s2z7n1c5yu','b82d47e6-90c5-4f3a-8e17-d
   0,'','',0,0,0,0,1,0,'','',0,0,0,'never',1,1767225600000,1767225600000,0);
 INSERT INTO clients VALUES(3,'cora','f9j2b6t4g8a3l7xo','c47a19d3-62f8-4b5c-a0e9-71b3d8e6a4c3','','','xtls-rprx-vision','','','','','',
   '',0,'','',0,0,0,0,0,0,'','',0,0,0,'never',1,1767225600000,1767225600000,0);
+
+CREATE TABLE `client_hwids` (
+  `id` integer PRIMARY KEY AUTOINCREMENT, `sub_id` text NOT NULL, `hwid_hash` text NOT NULL, `first_seen` integer, `last_seen` integer,
+  `user_agent` text, `device_os` text, `os_version` text, `device_model` text, UNIQUE (`sub_id`,`hwid_hash`)
+);
 
 CREATE TABLE `client_inbounds` (
   `client_id` integer, `inbound_id` integer, `flow_override` text, `created_at` integer, PRIMARY KEY (`client_id`,`inbound_id`)

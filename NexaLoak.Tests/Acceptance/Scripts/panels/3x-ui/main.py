@@ -1,4 +1,4 @@
-"""A stand-in for 3x-ui 3, limited to VLESS with REALITY or with WebSocket over TLS."""
+"""A stand-in for 3x-ui 3.7, limited to VLESS with REALITY or with WebSocket over TLS."""
 
 import hashlib
 import json
@@ -44,7 +44,22 @@ class Panel:
     def listen(self):
         for prefix, find_links in (("web", lambda *_: []), ("sub", self.links)):
             port, chain, key = (self.settings[prefix + name] for name in ("Port", "CertFile", "KeyFile"))
-            stand_in.serve(int(port), chain, key, find_links, {"Profile-Update-Interval": "12"})
+            stand_in.serve(int(port), chain, key, find_links, {"Profile-Update-Interval": "12"}, self.admit)
+
+    def admit(self, path, hardware_id):
+        """The highest limit among a subscription's enabled clients holds for all of them. A new ID takes a slot."""
+        token = path.removeprefix(self.settings["subPath"])
+        [[limit]] = self.db.execute("SELECT max(limit_hwid) FROM clients WHERE sub_id = ? AND enable", [token])
+        if not limit:
+            return True, []
+        if len(hardware_id) < 6:
+            return False, ["X-Hwid-Active", "X-Hwid-Not-Supported"]
+        digest = hashlib.sha256(hardware_id.encode()).hexdigest()
+        known = {row[0] for row in self.db.execute("SELECT hwid_hash FROM client_hwids WHERE sub_id = ?", [token])}
+        if digest not in known and len(known) >= limit:
+            return False, ["X-Hwid-Active", "X-Hwid-Limit", "X-Hwid-Max-Devices-Reached"]
+        self.db.execute("INSERT OR IGNORE INTO client_hwids (sub_id, hwid_hash) VALUES (?, ?)", [token, digest])
+        return True, ["X-Hwid-Active"] + (["X-Hwid-Limit"] if len(known | {digest}) >= limit else [])
 
     def links(self, host, path):
         return [
