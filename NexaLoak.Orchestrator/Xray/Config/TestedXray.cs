@@ -6,7 +6,7 @@ namespace NexaLoak.Orchestrator.Xray.Config;
 /// <summary>The Xray release that NexaLoak is tested with, and installs by default.</summary>
 internal static class TestedXray
 {
-    /// <summary>Its version.</summary>
+    /// <summary>Its version. Before it becomes 26.9.8 or later, the choice of fingerprints must follow the rule in the warning.</summary>
     public static Version Version { get; } = new(26, 7, 28);
 
     /// <summary>The SHA-256 of its official zip for <c>amd64</c> or <c>arm64</c>.</summary>
@@ -22,7 +22,8 @@ internal static class TestedXray
         EngineBuild.ReleaseOf(name) is var release
         && EngineKinds.In(release) is EngineKind.Xray
         && ServerEngine.Of(EngineKind.Xray, release).Version > Version
-            ? $"Warning: {release} is newer than the tested {Version}, and may refuse some apps: since 26.9.8, REALITY refuses "
-                + $"sing-box and Clash. To go back, run 'nexaloak vpn engine install {Version}'."
+            ? $"Warning: {release} is newer than the tested {Version}, and may refuse some apps: since 26.9.8, REALITY requires a "
+                + "post-quantum key share. sing-box and Shadowrocket may lack it. Clash sends it only with the fingerprint chrome, "
+                + $"and Xray only with chrome, firefox or safari. To go back, run 'nexaloak vpn engine install {Version}'."
             : null;
 }

@@ -89,6 +89,7 @@ public sealed class EngineSourceTests
         ];
 
         Assert.That(texts.Select(text => text.Contains("is newer than the tested 26.7.28")), Has.All.EqualTo(isNewer));
+        Assert.That(texts.Select(text => text.Contains("post-quantum") && text.Contains("Shadowrocket")), Has.All.EqualTo(isNewer));
     }
 
     [TestCase("http://mirror.example/releases")]
