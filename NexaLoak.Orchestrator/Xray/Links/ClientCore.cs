@@ -31,6 +31,12 @@ internal sealed record ClientCore(string Name, Func<ClientServer, string?> WhyNo
     /// <summary>The version that an app has at least; <c>null</c> if it is unknown.</summary>
     public Version? Version { get; init; }
 
+    /// <summary>
+    /// Whether its app finds a server's address only in <see cref="XrayOutbound.FlatSettings"/>. All others get the nested form, because
+    /// Xray before 25.10.15 cannot run the flat one, and older apps do not find the address in it.
+    /// </summary>
+    public bool NeedsFlatSettings { get; init; }
+
     /// <summary>Whether it is any version of Xray.</summary>
     public bool IsXray => Name == Xray.Name;
 

@@ -52,6 +52,19 @@ internal static class XrayOutbound
         return new JsonObject { ["vnext"] = new JsonArray(place.With("users", new JsonArray(user))) };
     }
 
+    /// <summary>The same as <see cref="Settings"/>, without the lists of servers and users.</summary>
+    public static JsonObject FlatSettings(ClientServer server)
+    {
+        var place = new JsonObject { ["address"] = server.Host, ["port"] = server.Port };
+        return server.Protocol switch
+        {
+            "hysteria" => Settings(server),
+            "trojan" or "shadowsocks" => place.With("password", server.Secret).With("method", server.Cipher),
+            "vmess" => place.With("id", server.Id).With("security", "auto"),
+            _ => place.With("id", server.Id).With("encryption", server.Encryption).With("flow", server.Flow),
+        };
+    }
+
     /// <summary>The value of <c>realitySettings</c>.</summary>
     public static JsonObject Reality(ClientServer server) =>
         new()

@@ -15,6 +15,9 @@ internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm
     /// <summary>Its first version with each version of Xray that matters, the newest first; empty if they are unknown.</summary>
     public IReadOnlyList<(Version App, Version Xray)> XraySince { get; init; } = [];
 
+    /// <summary>Its first version with <see cref="ClientCore.NeedsFlatSettings"/>; <c>null</c> for none.</summary>
+    public Version? FlatSettingsSince { get; init; }
+
     /// <summary>Its versions before this one have a mihomo without VLESS encryption and XHTTP; <c>null</c> if that is unknown.</summary>
     public Version? OldMihomoBefore { get; init; }
 
@@ -40,6 +43,7 @@ internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm
             : ClientCore.Xray with
             {
                 Version = XraySince.FirstOrDefault(since => version >= since.App).Xray ?? XrayVersions.Oldest,
+                NeedsFlatSettings = FlatSettingsSince is not null && version >= FlatSettingsSince,
             };
 
     /// <summary>Whether it can use an entry. An app with its own core is trusted only with what all known cores can use.</summary>

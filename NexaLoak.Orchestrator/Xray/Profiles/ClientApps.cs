@@ -34,6 +34,7 @@ internal static class ClientApps
         new("v2rayNG", ClientCore.Xray, SubscriptionForm.Xray, "v2rayNG")
         {
             FormSince = new Version(1, 8, 29),
+            FlatSettingsSince = new Version(2, 3),
             XraySince =
             [
                 (new(2, 0, 17), XrayVersions.CurrentReality),

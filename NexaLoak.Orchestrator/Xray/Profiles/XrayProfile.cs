@@ -36,7 +36,7 @@ internal static class XrayProfile
         FailoverGroup group, DirectSites direct, ClientCore core, FailoverMode mode = FailoverMode.Economical,
         XrayUpdateRoute? updates = null)
     {
-        var routing = new XrayRouting();
+        var routing = new XrayRouting(core);
         JsonObject? observatory = group.Members.Count > 1 ? XrayFailover.Add(routing, group.Members, core, mode) : null;
         if (observatory is null)
         {

@@ -5,9 +5,10 @@ using NexaLoak.Orchestrator.Xray.Links;
 namespace NexaLoak.Orchestrator.Xray.Profiles;
 
 /// <summary>Collects the outbounds, rules and balancers of an Xray client config. A method that adds a tag returns it.</summary>
-internal sealed class XrayRouting
+/// <param name="core">The core that runs it.</param>
+internal sealed class XrayRouting(ClientCore core)
 {
-    /// <summary>The outbounds. Apps show the address of the first one, and test its delay.</summary>
+    /// <summary>The outbounds. Apps test the delay of the first one, and show its address if they can read its settings.</summary>
     public JsonArray Outbounds { get; } = [];
 
     /// <summary>The rules, of which the first match counts.</summary>
@@ -20,7 +21,13 @@ internal sealed class XrayRouting
     public string AddServer(ClientServer server, string suffix)
     {
         string tag = $"proxy-{suffix}";
-        Outbounds.Add((JsonNode)(server.Network == "xhttp" ? PhoneXhttp.Outbound(server, tag) : XrayOutbound.Of(server, tag)));
+        JsonNode outbound = server.Network == "xhttp" ? PhoneXhttp.Outbound(server, tag) : XrayOutbound.Of(server, tag);
+        if (core.NeedsFlatSettings)
+        {
+            outbound["settings"] = XrayOutbound.FlatSettings(server);
+        }
+
+        Outbounds.Add(outbound);
         return tag;
     }
 

@@ -136,6 +136,26 @@ internal sealed partial class ClientAppTests
         Assert.That(config.ToJsonString().Contains("reality", StringComparison.Ordinal), Is.EqualTo(isCurrent));
     }
 
+    [TestCase("v2rayNG/2.3.0", true)]
+    [TestCase("v2rayNG/2.3.5", true)]
+    [TestCase("v2rayNG/2.2.6", false)]
+    [TestCase("v2rayNG/1.8.29", false)]
+    [TestCase("v2rayN/7.24.8", false)]
+    [TestCase("Happ/4.2.1/ios", false)]
+    public void An_Xray_app_finds_each_address_where_its_version_reads_it(string agent, bool isFlat)
+    {
+        JsonNode[] settings =
+        [
+            .. from config in XrayProfile.Of(DefaultEntries.Of(3), DirectSites.None, core: FormatFor(agent).Core)
+            from outbound in config!["outbounds"]!.AsArray()
+            where (string?)outbound!["protocol"] == "vless"
+            select outbound["settings"]!,
+        ];
+
+        Assert.That(settings.Select(one => one["address"] is not null), Is.Not.Empty.And.All.EqualTo(isFlat));
+        Assert.That(settings.Select(one => one["vnext"] is null), Has.All.EqualTo(isFlat));
+    }
+
     [TestCase("Stash/3.3.3 Clash/1.9.0", "auth", true)]
     [TestCase("clash-verge/v2.4.5", "password", true)]
     [TestCase("ClashMetaForAndroid/2.11.20.Meta", "password", false)]
@@ -169,7 +189,7 @@ internal sealed partial class ClientAppTests
     public void Apps_that_get_different_answers_have_different_cache_keys()
     {
         const string Agents =
-            "v2rayNG/1.9.30|v2rayNG/2.3.5|Happ/4|Stash/3|clash|ClashMetaForAndroid/2|SFA|SFA (sing-box 1.14.0)|curl|NekoBox";
+            "v2rayNG/1.9.30|v2rayNG/2.2.6|v2rayNG/2.3.5|Happ/4|Stash/3|clash|ClashMetaForAndroid/2|SFA|SFA (sing-box 1.14.0)|curl|NekoBox";
 
         Assert.That(Agents.Split('|').Select(agent => $"{FormatFor(agent)}"), Is.Unique);
     }

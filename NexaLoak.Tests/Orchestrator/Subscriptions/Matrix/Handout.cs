@@ -13,14 +13,10 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The outbound of each single server's Xray config, with the config's title as its tag.</summary>
-    public IEnumerable<JsonObject> XrayOutbounds =>
-        Xray.Where(config => config!["observatory"] is null)
-            .Select(config =>
-            {
-                JsonObject outbound = config!["outbounds"]![0]!.DeepClone().AsObject();
-                outbound["tag"] = $"{config["remarks"]}".Split(' ', 2)[1];
-                return outbound;
-            });
+    public IEnumerable<JsonObject> XrayOutbounds => OutboundsOf(Xray);
+
+    /// <summary>The same in the flat form that v2rayNG gets.</summary>
+    public JsonObject[] FlatOutbounds { get; private init; } = [];
 
     public IEnumerable<JsonObject> SingBoxOutbounds =>
         SingBox["outbounds"]!.AsArray().OfType<JsonObject>().Where(outbound => outbound["server"] is not null);
@@ -35,7 +31,10 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
             XrayProfile.Of(apart, direct),
             SingBoxProfile.Of(apart, direct),
             JsonNode.Parse(ClashProfile.Write(apart, direct, core: clash.Core))!.AsObject()
-        );
+        )
+        {
+            FlatOutbounds = [.. OutboundsOf(XrayProfile.Of(apart, direct, core: SubscriptionForms.For("v2rayNG/2.3.5")!.Core))],
+        };
     }
 
     /// <summary>One line for each entry.</summary>
@@ -46,4 +45,14 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
                 .Concat(XrayOutbounds.Concat(SingBoxOutbounds).Select(outbound => outbound.ToJsonString(Plain)))
                 .Select(line => $"{line}\n")
         );
+
+    private static IEnumerable<JsonObject> OutboundsOf(JsonArray configs) =>
+        configs
+            .Where(config => config!["observatory"] is null)
+            .Select(config =>
+            {
+                JsonObject outbound = config!["outbounds"]![0]!.DeepClone().AsObject();
+                outbound["tag"] = $"{config["remarks"]}".Split(' ', 2)[1];
+                return outbound;
+            });
 }

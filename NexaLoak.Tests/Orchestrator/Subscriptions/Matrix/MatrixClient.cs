@@ -26,6 +26,7 @@ internal sealed class MatrixClient : IDisposable
                 .. links.Select(LinkImporter.Import).Select(Resolve).Select(outbound => Tagged("link", outbound)).Where(IsKnown),
                 .. handout.Links.Select(LinkImporter.Import).Select(outbound => Tagged("subscription", outbound)).Where(IsKnown),
                 .. handout.XrayOutbounds.Select(outbound => Tagged("profile", outbound)),
+                .. (core.Name == "xray" ? handout.FlatOutbounds : []).Select(outbound => Tagged("flat", outbound.DeepClone().AsObject())),
             ];
         (string Tag, int Port)[] ports =
         [
