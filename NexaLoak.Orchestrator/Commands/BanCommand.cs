@@ -23,7 +23,7 @@ internal static class BanCommand
             Verbs.Create("list", "List each server's ban state, and which networks reach it.")
                 .Calls(() => BanOperations.List, _ => new PageRequest())
                 .WithExamples("nexaloak bans list"),
-            Verbs.Create("confirm", "Mark a server as banned and remove it from DNS, despite any safeguard.", NameArguments.Server)
+            Verbs.Create("confirm", "Mark a server as banned. It leaves DNS once another server works.", NameArguments.Server)
                 .Calls(() => BanOperations.Confirm, NameArguments.ReadServer)
                 .WithExamples("nexaloak bans confirm n4"),
             Verbs.Create("clear", "Mark a server as not banned, so that it returns to DNS.", NameArguments.Server)
