@@ -46,6 +46,10 @@ public sealed class UserImportTests
             Has.One.Match("^both.*quota.*--overwrite").And.One.StartsWith("gone: removed")
         );
         Assert.That(fleet.Users.Users.Keys, Has.None.EqualTo("gone"));
+        Assert.That(
+            ImportReport.Summary(update, isDryRun: false),
+            Does.Contain("Already present: 1 user. Removed earlier, and not restored: 1 user.")
+        );
 
         Assert.That(fleet.Import(later, new(Overwrite: true)).Complete, Is.True);
         Assert.That((fleet["both"].QuotaBytes, fleet["gone"].QuotaBytes), Is.EqualTo((200UL, 100UL)));

@@ -22,12 +22,14 @@ internal sealed class ImportReport(bool listsAll)
     public static string Summary(UserImportResponse import, bool isDryRun)
     {
         int partial = import.Users.Count(user => user.Lost.Count > 0) - import.Skipped.Count;
-        int unchanged = import.Total - import.Imported - import.Updated - import.Skipped.Count;
+        int removed = import.Users.Count(user => user.Result == "removed");
+        int unchanged = import.Total - import.Imported - import.Updated - import.Skipped.Count - removed;
         string more = import.Skipped.Count > MaxNamesInSummary ? $" and {import.Skipped.Count - MaxNamesInSummary} more" : "";
         return (isDryRun ? "Dry run: nothing was changed. " : "")
             + $"{import.Imported} of {import.Total} users {(isDryRun ? "would be" : "were")} imported, with their UUIDs."
             + (import.Updated > 0 ? $" Updated: {Plural.Of(import.Updated, "user")}." : "")
             + (unchanged > 0 ? $" Already present: {Plural.Of(unchanged, "user")}." : "")
+            + (removed > 0 ? $" Removed earlier, and not restored: {Plural.Of(removed, "user")}." : "")
             + (partial > 0 ? $" Incomplete: {Plural.Of(partial, "user")}." : "")
             + (import.Skipped.Count > 0 ? $" Skipped: {string.Join(", ", import.Skipped.Take(MaxNamesInSummary))}{more}." : "");
     }
