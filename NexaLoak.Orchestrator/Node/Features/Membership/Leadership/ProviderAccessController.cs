@@ -25,6 +25,7 @@ internal sealed class ProviderAccessController(
 
     private readonly Dictionary<string, ProviderWatch> _watches = new(StringComparer.Ordinal);
     private string[] _leaderFailures = [];
+    private int _fleetFailures;
 
     /// <inheritdoc/>
     public override Placement Placement => Placement.Voters;
@@ -46,6 +47,7 @@ internal sealed class ProviderAccessController(
         FollowLeader(
             fleet.NodeByRaftId(status.Leader.Value) is { } leader && leader != self ? fleet.ProviderAccess.FailuresOf(leader) : []
         );
+        FollowRecoveries(fleet);
         bool isIdle = suspects.IsEmpty && _leaderFailures.Length == 0 && _watches.Count == 0;
         Dictionary<string, IProviderProbe> providers = isIdle ? [] : Providers();
         foreach (
@@ -91,6 +93,19 @@ internal sealed class ProviderAccessController(
         }
 
         _leaderFailures = failures;
+    }
+
+    // Another voter or a DNS update may be the first to see the end of an outage. The status blames this voter until its next probe.
+    private void FollowRecoveries(FleetData fleet)
+    {
+        int failures = fleet.ProviderAccess.Voters.Values.Sum(checks => checks.Count(check => check.IsFailure));
+        failures += fleet.Domain.Error.Length > 0 ? 1 : 0;
+        foreach (ProviderWatch watch in _watches.Values.Where(watch => failures < _fleetFailures && watch.Error is { Length: > 0 }))
+        {
+            watch.Repeat();
+        }
+
+        _fleetFailures = failures;
     }
 
     // After a restart, a recorded failure stands until the first probe has ended.
