@@ -33,6 +33,12 @@ internal static class DnsErrors
         : Has(error, Unreachable) || Has(error, Silent) ? FindingKind.DnsUnreachable
         : FindingKind.DnsProvider;
 
+    /// <summary>The remedy if the provider does not answer these servers or refuses the token; otherwise <c>null</c>.</summary>
+    public static Message? Remedy(string error, Message servers) =>
+        KindOf(error) is FindingKind.DnsUnreachable
+            ? Message.Of("reach_provider", $"Check the network of {servers:servers}, and the provider's status: {error:error}")
+            : ReplaceToken(error);
+
     /// <summary>The remedy if the provider has refused the token; otherwise <c>null</c>.</summary>
     public static Message? ReplaceToken(string error) =>
         Has(error, Failed) && Has(error, Rights)

@@ -110,7 +110,12 @@ public sealed class DashboardTests
             string shown = await browser.TextAsync();
             string text = string.Join('\n', (await ProgramRun.RunAsync("status", "--verbose", "--api", api)).Output);
             return ((string[])["headline", "doing", "you"]).Select(part => verdict.GetProperty(part).GetString()!).FirstOrDefault(
-                part => !shown.Contains(part, StringComparison.Ordinal) || !text.Contains(part, StringComparison.Ordinal));
+                part => !IsOnPage(part) || !text.Contains(part, StringComparison.Ordinal));
+
+            // The page has a control in place of a quoted command.
+            bool IsOnPage(string part) =>
+                part.Split('\'').Where(piece => !piece.StartsWith("nexaloak ", StringComparison.Ordinal))
+                    .All(piece => shown.Contains(piece.Trim(), StringComparison.Ordinal));
         },
         missing => missing is null,
         "the page and the command show every part of the verdict");

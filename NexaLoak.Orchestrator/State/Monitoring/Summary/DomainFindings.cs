@@ -60,11 +60,12 @@ internal static class DomainFindings
                 HowToResume(fleet)).As(DrainedResort(fleet) is null ? FindingKind.DnsSuspended : FindingKind.Independent);
         }
 
+        string leader = view.Leader ?? view.Name;
         Operation? failed = fleet.Operations.Values.FirstOrDefault(operation => operation.State == OperationState.Failed);
         if (fleet.Domain.Error.Length > 0 || failed is not null)
         {
             string error = fleet.Domain.Error.Length > 0 ? fleet.Domain.Error : failed!.Note;
-            yield return Refused(fleet.Domain, failed, error, view.NowUnixMs).As(DnsErrors.KindOf(error), view.Leader ?? view.Name);
+            yield return Refused(fleet.Domain, failed, error, leader, view.NowUnixMs).As(DnsErrors.KindOf(error), leader);
         }
         else if (waiting.Count > 0)
         {
@@ -74,7 +75,7 @@ internal static class DomainFindings
                 waiting.Min(server => view.StartOf(ObservedWaits.Publication(fleet, server.Name))),
                 Message.Of("will_be_added", $"{names:servers} will be added."),
                 ChangeLimitMs,
-                Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs).As(FindingKind.DnsPending);
+                Wait.SeeLog(leader)).At(view.NowUnixMs).As(FindingKind.DnsPending);
         }
     }
 
@@ -131,11 +132,11 @@ internal static class DomainFindings
         ChangeLimitMs,
         Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs);
 
-    private static Verdict Refused(DomainStatus domain, Operation? failed, string error, long nowUnixMs)
+    private static Verdict Refused(DomainStatus domain, Operation? failed, string error, string leader, long nowUnixMs)
     {
         long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? 0;
         Message doing = Message.Of("leader_retrying", $"The leader keeps retrying: {Words.Sentence(error):error}");
-        Message remedy = DnsErrors.ReplaceToken(error) ?? Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
+        Message remedy = DnsErrors.Remedy(error, leader) ?? Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
         var wait = new Wait(Message.Of("dns_failing_briefly", $"DNS cannot be updated at the moment"), since, doing, PatienceMs, remedy)
         {
             OverdueProblem = Message.Of("dns_failing", $"DNS cannot be updated"),

@@ -169,14 +169,7 @@ internal static class Findings
                 && view.NowUnixMs - node.ControlSinceUnixMs > PatienceMs
                 && !wanted.IsSubsetOf(view.Announcements.ByNode.GetValueOrDefault(node.RaftId, []))).Select(node => node.Name),
         ];
-        return old.Count == 0 ? [] :
-        [
-            new Verdict(
-                VerdictLevel.NeedsYou,
-                Message.Of("older_version", $"{Message.List(old):servers} {(old.Count == 1 ? "runs" : "run")} an older version"),
-                0,
-                Message.Of("features_wait_for_servers", $"New features stay off until all servers support them."),
-                Message.Of("update_servers", $"Update nexaloak on {Message.List(old):servers}.")),
-        ];
+        Message effect = Message.Of("features_wait_for_servers", $"New features stay off until all servers support them.");
+        return old.Count == 0 ? [] : [UpgradeFindings.Older(old, effect, "")];
     }
 }

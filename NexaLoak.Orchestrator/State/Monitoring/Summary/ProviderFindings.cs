@@ -56,7 +56,7 @@ internal static class ProviderFindings
             : servers.Contains(view.Leader) ? Message.Of("leader_may_move", $"Leadership moves if another voter can use more providers.")
             : Message.Of("leader_does_work", $"{view.Leader:server} is the leader and does that work.");
         Message remedy = areAll
-            ? DnsErrors.ReplaceToken(error) ?? Message.Of("check_provider", $"Check the token, and the provider's status: {error:error}")
+            ? DnsErrors.Remedy(error, names) ?? Message.Of("check_provider", $"Check the token, and the provider's status: {error:error}")
             : Message.Of("check_provider_access", $"Check the network and the token on {names:servers}: {error:error}");
         Message problem = areAll
             ? Message.Of("provider_unusable", $"No voter can use {provider:provider}")

@@ -71,7 +71,8 @@ internal static class ServerFindings
         Since(servers),
         Whereabouts(fleet, servers),
         Message.Of("repair_servers",
-                $"Repair {Names(servers):servers}, or restart nexaloak and the VPN service there. If both run, check the network."));
+            $"Repair {Names(servers):servers}, or restart nexaloak and the VPN service there. If both run, check the network. "
+                + $"If a server is lost for good, run {Advised.RemoveServer():remove}."));
 
     private static Verdict Displaced(FleetData fleet, ServerSummary server) => new(
         VerdictLevel.NeedsYou,

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -44,10 +45,16 @@ internal static class TrafficFindings
             ),
             server.Value.RejectedUnixMs,
             Message.Of("report_ignored", $"That report was not counted."),
-            Message.Of(
-                "remove_if_compromised",
-                $"If {server.Key:server} may be compromised, run {Advised.RemoveSeized(server.Key):remove}, which also undoes its earlier "
-                    + $"reports."
-            )
+            fleet.Membership.Voters.Count == 1 && fleet.Nodes.TryGetValue(server.Key, out FleetNode? node) && fleet.Membership.Votes(node)
+                ? Message.Of(
+                    "restore_if_compromised",
+                    $"If {server.Key:server} may be compromised, restore the fleet on a new server with 'nexaloak up --restore', and then "
+                        + $"run {Advised.RemoveSeized(server.Key):remove}."
+                )
+                : Message.Of(
+                    "remove_if_compromised",
+                    $"If {server.Key:server} may be compromised, run {Advised.RemoveSeized(server.Key):remove}, which also undoes its "
+                        + $"earlier reports."
+                )
         );
 }

@@ -116,7 +116,8 @@ internal static class UpgradeFindings
                     $"If the fleet is healthy, run {Advised.FinishUpgrade():finish}."), FindingCodes.UpgradeUnfinished);
     }
 
-    private static Verdict Older(List<string> servers, Message effect, Message nextStep) => new(
+    /// <summary>The finding for servers that must be updated.</summary>
+    public static Verdict Older(List<string> servers, Message effect, Message nextStep) => new(
         VerdictLevel.NeedsYou,
         Message.Of("older_version", $"{Message.List(servers):servers} {(servers.Count == 1 ? "runs" : "run")} an older version"),
         0,
