@@ -3,13 +3,38 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>The faults that currently affect a server, a cloud account or the whole world. Faults of one kind may overlap.</summary>
 internal sealed class ActiveFaults
 {
-    private readonly int[] _counts = new int[Enum.GetValues<FaultKind>().Length];
+    private readonly List<(FaultKind Kind, Action End)> _active = [];
 
-    public bool IsEmpty => !_counts.AsSpan().ContainsAnyExcept(0);
+    public bool IsEmpty => _active.Count == 0;
 
-    public bool Has(FaultKind kind) => _counts[(int)kind] > 0;
+    public bool Has(FaultKind kind)
+    {
+        foreach ((FaultKind active, _) in _active)
+        {
+            if (active == kind)
+            {
+                return true;
+            }
+        }
 
-    public void Begin(FaultKind kind) => _counts[(int)kind]++;
+        return false;
+    }
 
-    public void End(FaultKind kind) => _counts[(int)kind]--;
+    /// <returns>An action that ends the fault, unless it was repaired before.</returns>
+    public Action Begin(FaultKind kind, Action? onEnd = null)
+    {
+        _active.Add((kind, End));
+        return End;
+
+        void End()
+        {
+            if (_active.Remove((kind, End)))
+            {
+                onEnd?.Invoke();
+            }
+        }
+    }
+
+    /// <summary>Ends the faults of a kind before their time.</summary>
+    public void Repair(FaultKind kind) => _active.FindAll(fault => fault.Kind == kind).ForEach(fault => fault.End());
 }

@@ -30,6 +30,14 @@ internal sealed class AddressFaults(World world, Action<Fault, Server> reboot)
         };
     }
 
+    /// <summary>The host replaces a server's address at the operator's request, who then reboots it.</summary>
+    public static void Renumber(World world, Server server)
+    {
+        world.RemoveAddress(server, server.Process!.Address.Current);
+        server.NewAddress = world.AddAddress(server);
+        server.Restart();
+    }
+
     // Behind NAT a server cannot notice the loss, so it would be a change of address.
     private string? SpareInUse(Server server) =>
         !server.HasNat

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
@@ -109,7 +110,7 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
     {
         if (world.Faults.Has(FaultKind.DnsOutage) || caller.Faults.Has(FaultKind.DnsBlocked))
         {
-            throw new DnsException(DnsFailure.Transient, "The DNS provider does not answer.");
+            throw new DnsException(DnsFailure.Transient, $"The DNS provider {DnsErrors.Silent} 10 s.");
         }
 
         if (token.ReadAsync(CancellationToken.None).Exception is { } error)

@@ -16,7 +16,7 @@ internal static class ExemptOperations
                 "No link, URL, record or engine config depends on it.",
                 "setAlertConfig testAlertConfig muteAlerts createToken deleteToken createLoginLink logIn setBackupSchedule setWebhook",
                 "deleteWebhook createAnnouncement withdrawAnnouncement updateBranding runSpeedTest createProbe deleteProbe testCloud",
-                "dismissAdvice keepCloudServer renameUser uploadVpnFile recordBackupCopy testLinks"
+                "dismissAdvice renameUser uploadVpnFile recordBackupCopy testLinks"
             ),
             .. Because("The simulation runs no site.", "setAdminName enableDashboard disableDashboard logOut"),
             .. Because(
@@ -28,7 +28,8 @@ internal static class ExemptOperations
             .. Because("The simulated users buy nothing. PurchaseYearTests draws it.", "createPlan updatePlan deletePlan undoPurchase"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
             .. Because("The simulated users have no device limit.", "removeUserDevice setDevicePolicy"),
-            .. Because("The simulated engines cannot be stopped by hand.", "startVpnService stopVpnService restartVpnService"),
+            .. Because("The simulated engines cannot be stopped by hand.", "startVpnService stopVpnService"),
+            .. Because("The operator calls it when a finding advises it.", "restartVpnService keepCloudServer"),
             .. Because("The simulated DNS provider has no proxy and no foreign records.", "setCdnName adoptDnsRecords"),
             .. Because("The simulated regions have no country.", "updateCountry deleteCountry"),
             .. Because(

@@ -92,7 +92,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
                 FaultKind.EngineHang
                 or FaultKind.EgressLoss when world.Servers.TrueForAll(other => other.Process is null || other.IsSound) => fault.IsPermanent
                 && server.Account is not null
-                    ? Once(fault, $"of {server.Name} for good", () => server.Faults.Begin(fault.Kind))
+                    ? Once(fault, $"of {server.Name} for good", () => server.Faults.Begin(fault.Kind, () => server.FailedUntil = world.Now))
                     : () => Begin(fault, server.Faults, server.Name, () => server.FailedUntil = world.Now),
 
                 // The fleet cannot detect a majority of wrong clocks.
@@ -179,13 +179,12 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
     private void Begin(Fault fault, ActiveFaults faults, string victim, Action? onEnd = null)
     {
         world.Disturb($"{fault.Kind} of {victim} for {fault.Duration}");
-        faults.Begin(fault.Kind);
-        world.After(fault.Duration, () =>
+        Action end = faults.Begin(fault.Kind, () =>
         {
             world.Disturb($"{fault.Kind} of {victim} ends");
-            faults.End(fault.Kind);
             onEnd?.Invoke();
         });
+        world.After(fault.Duration, end);
     }
 
     /// <summary>The voter is down, cut off, or back before its network. The operator takes over soon.</summary>

@@ -40,11 +40,14 @@ internal sealed class FleetRun
     public static FleetResult Run(FleetScenario scenario) => Run(scenario, _ => { });
 
     /// <summary>Lets a test schedule events of its own first.</summary>
-    public static FleetResult Run(FleetScenario scenario, Action<World> prepare)
+    public static FleetResult Run(FleetScenario scenario, Action<World> prepare) => Run(scenario, (world, _) => prepare(world));
+
+    /// <summary>The same for a test that also acts as the operator.</summary>
+    public static FleetResult Run(FleetScenario scenario, Action<World, OperatorModel> prepare)
     {
         using var world = new World(scenario);
         var run = new FleetRun(world);
-        prepare(world);
+        prepare(world, run._operator);
         try
         {
             run.Execute();

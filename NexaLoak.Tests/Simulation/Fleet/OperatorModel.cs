@@ -40,6 +40,8 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
 
     public OperatorUpgrades Upgrades { get; } = new(world, api);
 
+    public OperatorRemedies Remedies => field ??= new(world, users, api, this);
+
     /// <summary>How many servers should serve. Null after the operator has changed the number, until the fleet has settled.</summary>
     public int? Wanted { get; set; }
 

@@ -200,6 +200,7 @@ internal sealed class ReplicatedLog(World world)
             Term = Term,
             Leader = server.IsConnected ? new NodeId(Leader!.RaftId) : NodeId.None,
             IsReady = server.IsConnected,
+            SinceLeaderContact = server.IsConnected ? null : world.Now - server.HeardAt,
             LeadingFor = server == Leader ? world.Now - ElectedAt : TimeSpan.Zero,
             LastIndex = _index,
             CommitIndex = _index,

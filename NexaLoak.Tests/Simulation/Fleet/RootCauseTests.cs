@@ -1,23 +1,23 @@
-using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NUnit.Framework;
+using static NexaLoak.Tests.Simulation.Fleet.FaultEpisode;
 using static NexaLoak.Tests.Simulation.Fleet.FaultKind;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>The leader's diagnosis of each kind of fault alone, and of pairs.</summary>
-[Long]
+/// <summary>The diagnosis of each kind of fault, alone and in pairs: it is prompt, and following its remedy ends the fault.</summary>
 internal sealed class RootCauseTests
 {
-    private static readonly TimeSpan Start = TimeSpan.FromHours(6);
-    private static readonly TimeSpan Duration = TimeSpan.FromMinutes(10);
-    private static readonly TimeSpan End = Duration + TimeSpan.FromMinutes(6);
+    // Address faults take their victims from the operator's own servers. With this base, those are off for long, whatever their number.
+    private const int LongMove = 2_100;
 
-    // The findings that may ask the operator to act. The fleet handles every other kind of fault alone.
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    // The findings of the faults that may need the operator. The fleet handles every other kind alone.
     private static readonly Dictionary<FaultKind, string[]> Expected = new()
     {
         [Crash] = ["servers_crashed"],
-        [Takeover] = ["servers_crashed", "contact_lost"],
+        [Takeover] = ["voter_lost", "servers_crashed", "contact_lost"],
         [EngineHang] = ["check_fails", "vpn_down"],
         [EgressLoss] = ["check_fails", "target_check_fails"],
         [Ipv6Loss] = ["ipv6_unreachable"],
@@ -25,164 +25,235 @@ internal sealed class RootCauseTests
         [OneWayPartition] = ["contact_lost"],
         [LeaderLinkCut] = ["contact_lost"],
         [ClockJump] = ["clock_differs"],
-        [Ban] = ["servers_banned", "ban_suspected"],
-        [AddressChange] = ["servers_crashed"], // In some variants of these four, the server is off during the change.
-        [AddressSwap] = ["servers_crashed", "contact_lost"],
-        [AddressGoesToStranger] = ["stranger_at_address", "contact_lost"],
-        [AllVotersMove] = ["servers_crashed"],
+        [Ban] = ["fails_observers", "servers_banned", "ban_suspected"],
+        [AddressChange] = ["servers_tested", "servers_crashed"], // In some variants of these four, the server is off during the change.
+        [AddressSwap] = ["servers_tested", "no_majority", "servers_crashed", "contact_lost"],
+        [AddressGoesToStranger] = ["servers_tested", "stranger_at_address", "contact_lost"],
+        [AllVotersMove] = ["servers_tested", "servers_crashed"],
         [SpareAddressLost] = ["spare_unreachable"],
-        [DnsOutage] = ["dns_failing", "provider_unusable", "provider_unusable_on"],
-        [DnsBlocked] = ["dns_failing", "provider_unusable", "provider_unusable_on"],
+        [ObserverOutage] = ["observer_failing"],
+        [DnsOutage] = ["dns_failing_briefly", "dns_failing", "provider_unusable", "provider_unusable_on"],
+        [DnsBlocked] = ["dns_failing_briefly", "dns_failing", "provider_unusable", "provider_unusable_on"],
         [CloudOutage] = ["provider_unusable", "provider_unusable_on"],
         [FalseTrafficReport] = ["implausible_traffic"],
-        [BadCloudConfig] = ["provider_unusable", "provider_unusable_on", "server_degraded"],
+        [BadCloudConfig] = ["provider_unusable", "provider_unusable_on", "server_degraded", "provisioning_suspended"],
         [BadVpnConfig] = ["rolled_back"],
         [BadEngine] = ["rolled_back"],
-        [GoodPackage] = ["upgrade_installed"],
-        [BadPackage] = ["upgrade_stopped"],
-        [Restore] = ["deletions_on_hold"],
+        [GoodPackage] = ["installing", "installing_on", "upgrade_installed"],
+        [BadPackage] = ["installing", "installing_on", "upgrade_stopped", "upgrade_installed"],
+        [Restore] = ["deletions_on_hold", "awaiting_confirmation"],
     };
 
-    // Fleets, victims and variants. Together they cover every choice that a fault makes by its pick.
-    private static readonly (int Servers, FaultTarget Target, int Pick, bool IsPermanent)[] Draws =
+    // Fleets, victims and variants. Together they cover every choice that a fault makes by its pick. A brief fault ends before the visit.
+    private static readonly (int Servers, FaultTarget Target, int Pick, bool IsPermanent, bool IsBrief)[] Draws =
     [
-        (1, FaultTarget.Any, 0, false),
-        (3, FaultTarget.Any, 2, false),
-        (5, FaultTarget.Any, 4, false),
-        (3, FaultTarget.Leader, 1_000, false),
-        (5, FaultTarget.Leader, 1_001, true),
-        (5, FaultTarget.Rented, 2_002, true),
-        (5, FaultTarget.Voter, 3_003, false),
-        (3, FaultTarget.Own, 4_001, true),
+        (1, FaultTarget.Any, 0, false, false),
+        (3, FaultTarget.Any, 2, false, true),
+        (5, FaultTarget.Any, 4, false, false),
+        (3, FaultTarget.Leader, 1_000, false, false),
+        (5, FaultTarget.Leader, 1_001, true, false),
+        (5, FaultTarget.Rented, 2_002, true, false),
+        (5, FaultTarget.Voter, 3_003, false, false),
+        (3, FaultTarget.Own, 4_001, true, false),
     ];
 
-    // These end with their fault, and are visible at once on a server that does not lead.
-    private static readonly FaultKind[] Lasting = [Crash, EngineHang, EgressLoss, Partition, ClockJump, Ban, DnsOutage];
+    private static IEnumerable<TestCaseData> AllPairs =>
+        from first in Enum.GetValues<FaultKind>()
+        from second in Enum.GetValues<FaultKind>()
+        where first < second && CanCoincide(first, second)
+        select new TestCaseData(first, second);
 
-    // These need the operator after ten minutes too.
-    private static readonly FaultKind[] Others =
-    [
-        Ipv6Loss,
-        OneWayPartition,
-        DnsBlocked,
-        CloudOutage,
-        BadCloudConfig,
-        FalseTrafficReport,
-        BadVpnConfig,
-        BadEngine,
-    ];
+    private static IEnumerable<TestCaseData> PairsOfFindings => AllPairs.Where(pair => CountExpected(pair) == 2);
 
-    private static IEnumerable<TestCaseData> Pairs =>
-        from first in Lasting
-        from second in Lasting.Concat(Others)
-        where first < second || Others.Contains(second)
-        where (first, second) != (EngineHang, EgressLoss) // The injector breaks one engine at a time.
-        where (first, second) is not ((Partition, OneWayPartition) or (DnsOutage, DnsBlocked)) // These have the same symptom.
-        from isSameServer in (bool[])[false, true]
-        where !isSameServer || (first is EngineHang or EgressLoss && second is ClockJump)
-        select new TestCaseData(first, second, isSameServer);
+    private static IEnumerable<TestCaseData> PairsWithOneFinding => AllPairs.Where(pair => CountExpected(pair) == 1);
 
     [Test]
-    public void One_fault_asks_for_one_remedy_at_a_time([Values] FaultKind kind)
-    {
-        bool isInjected = false;
-        using IDisposable all = Assert.EnterMultipleScope();
-        foreach ((int size, FaultTarget target, int pick, bool isPermanent) in Draws)
-        {
-            int servers = kind is Takeover ? 2 : size;
-            var fault = new Fault(Start, kind, target, pick, Duration, isPermanent);
-            var scenario = new FleetScenario(Seed: 1, Days: 1, servers)
-            {
-                HasCloud = servers == 5,
-                Ipv6Interval = 1,
-                SpareAddresses = kind is SpareAddressLost ? 1 : 0,
-                Faults = [fault],
-            };
-            (FleetResult result, List<Sample> samples) = Watch(scenario);
-            string context = $"{servers} servers, {fault}:\n{string.Join('\n', samples.DistinctBy(sample => sample.Text))}";
-            isInjected |= result.Seen.Contains($"fault {kind}");
-
-            Assert.That(result.Violation, Is.Null, result.Describe());
-            Assert.That(samples.SelectMany(sample => sample.Urgent).Distinct(), Is.SubsetOf(Expected.GetValueOrDefault(kind, [])), context);
-            Assert.That(samples.Max(sample => sample.Urgent.Length), Is.LessThanOrEqualTo(1), context);
-            if (Lasting.Contains(kind) && (servers, target) is (3, FaultTarget.Any))
-            {
-                Assert.That(
-                    samples.First(sample => sample.Causes.Length > 0).After,
-                    Is.LessThanOrEqualTo(TimeSpan.FromMinutes(1)),
-                    context
-                );
-                Assert.That(samples.Last(sample => sample.After < Duration).Urgent, Has.Length.EqualTo(1), context);
-                Assert.That(samples[^1].Causes, Is.Empty, context);
-            }
-        }
-
-        Assert.That(isInjected, Is.True);
-    }
-
-    [TestCaseSource(nameof(Pairs))]
-    public void Neither_of_two_faults_hides_the_other(FaultKind first, FaultKind second, bool isSameServer)
-    {
-        // Only a voter uses providers, and the fleet replaces a rented server alone.
-        bool isOfProvider = second is DnsBlocked or CloudOutage or BadCloudConfig;
-        var one = new Fault(Start, first, FaultTarget.Own, Pick: isOfProvider ? 2 : 4, Duration, IsPermanent: false);
-        int pick =
-            isSameServer ? one.Pick
-            : second is DnsBlocked ? 1
-            : isOfProvider ? 0
-            : 3;
-        Fault other = one with { At = Start + TimeSpan.FromSeconds(1), Kind = second, Pick = pick };
-
-        (FleetResult result, List<Sample> samples) = Watch(
-            new FleetScenario(Seed: 1, Days: 1, Servers: 5)
-            {
-                HasCloud = second is CloudOutage or BadCloudConfig,
-                Ipv6Interval = 1,
-                Faults = [one, other],
-            }
+    public void A_common_fault_gives_one_finding_whose_remedy_ends_it([Values(Crash, EngineHang, DnsOutage)] FaultKind kind) =>
+        Assert.That(
+            CheckAlone(3, new Fault(Start, kind, FaultTarget.Own, Pick: 2, DurationOf(kind), IsPermanent: true)).AtVisit.Urgent,
+            Is.Not.Empty
         );
 
-        Sample last = samples.Last(sample => sample.After < Duration);
-        Assert.That(result.Violation, Is.Null, result.Describe());
-
-        // With a cloud, the fleet handles a ban alone.
-        string?[] shown =
+    [Test]
+    [Long]
+    public void Each_fault_gives_one_finding_whose_remedy_ends_it([Values] FaultKind kind)
+    {
+        using IDisposable all = Assert.EnterMultipleScope();
+        FaultEpisode[] episodes =
         [
-            .. last
-                .Causes.Where(cause => cause.Level == VerdictLevel.NeedsYou || cause.Problem.Code == "servers_banned")
-                .Select(cause => cause.Problem.Code),
+            .. from draw in Draws
+            let fault = new Fault(Start, kind, draw.Target, draw.Pick, draw.IsBrief ? 3 * Minute : DurationOf(kind), draw.IsPermanent)
+            select CheckAlone(kind is Takeover ? 2 : draw.Servers, fault),
         ];
-        Assert.That(shown, Has.Length.EqualTo(2), last.Text);
-        Assert.That(Names(shown[0], shown[1]) || Names(shown[1], shown[0]), last.Text);
 
-        bool Names(string? ofFirst, string? ofSecond) => Expected[first].Contains(ofFirst) && Expected[second].Contains(ofSecond);
+        Assert.That(episodes.SelectMany(episode => episode.Result.Seen), Does.Contain($"fault {kind}"));
+        Assert.That(
+            episodes.Any(episode => episode.AtVisit.Urgent.Length > 0),
+            Is.EqualTo(Expected.ContainsKey(kind)),
+            "Needs the operator."
+        );
     }
 
-    private static (FleetResult Result, List<Sample> Samples) Watch(FleetScenario scenario)
+    [Test]
+    public void A_fault_does_not_hide_the_wrong_clock_of_its_server([Values(EngineHang, EgressLoss)] FaultKind kind)
     {
-        List<Sample> samples = [];
-        FleetResult result = FleetRun.Run(scenario with { EndsAt = Start + End }, world =>
-        {
-            for (TimeSpan after = TimeSpan.Zero; after < End; after += TimeSpan.FromSeconds(after.TotalMinutes < 1 ? 5 : 30))
-            {
-                world.After(Start + after, () =>
+        var fault = new Fault(Start, kind, FaultTarget.Own, Pick: 2, DurationOf(kind), IsPermanent: false);
+        CheckTogether(servers: 3, hasCloud: false, fault, fault with { Kind = ClockJump });
+    }
+
+    [TestCaseSource(nameof(PairsOfFindings))]
+    [Long]
+    public void Neither_of_two_faults_hides_the_other(FaultKind first, FaultKind second)
+    {
+        // A swap needs two servers. With a cloud, the operator has only the three voters, and the fleet replaces the others alone.
+        bool hasCloud = NeedsCloud(first) || NeedsCloud(second);
+        int servers = !hasCloud && (first is AddressSwap || second is AddressSwap) ? 7 : 5;
+        TimeSpan duration = DurationOf(first, second);
+
+        // The operator's commands need a leader, so they come before voters move.
+        TimeSpan later = Start + TimeSpan.FromSeconds(1);
+        (TimeSpan one, TimeSpan other) = first is AddressSwap or AllVotersMove && second >= Overuse ? (later, Start) : (Start, later);
+        CheckTogether(servers, hasCloud, On(first, hasCloud ? 2 : 2 + (servers / 2), one), On(second, 3, other));
+
+        // Only the leader notices a blocked provider, and only a server without a vote has a link to the leader.
+        Fault On(FaultKind kind, int victim, TimeSpan at) =>
+            new(
+                at,
+                kind,
+                kind is DnsBlocked ? FaultTarget.Leader : FaultTarget.Own,
+                kind switch
                 {
-                    if (world.Log.ReadyLeader?.Get<StatusReader>().Summarize() is { } summary)
-                    {
-                        samples.Add(new Sample(world.Now - Start, [.. summary.Problems.Where(finding => finding.Cause is null)]));
-                    }
-                });
-            }
-        });
-        return (result, samples);
+                    >= AddressChange and <= AllVotersMove => LongMove + victim,
+                    LeaderLinkCut or UpdatesStall => Math.Max(0, victim - FleetScenario.UsualVoters),
+                    _ => NeedsCloud(kind) ? 0 : victim,
+                },
+                duration,
+                IsPermanent: false
+            );
     }
 
-    private sealed record Sample(TimeSpan After, Verdict[] Causes)
+    [TestCaseSource(nameof(PairsWithOneFinding))]
+    [Nightly]
+    public void What_the_fleet_handles_alone_hides_no_fault(FaultKind first, FaultKind second) =>
+        Neither_of_two_faults_hides_the_other(first, second);
+
+    private static int CountExpected(TestCaseData pair) => pair.Arguments.Cast<FaultKind>().Count(Expected.ContainsKey);
+
+    private static bool CanCoincide(FaultKind first, FaultKind second) =>
+        (first, second) switch
+        {
+            // A takeover needs a fleet of two, so the other fault would strike the last server.
+            (Takeover, _) or (_, Takeover) => false,
+
+            // The injector breaks one engine at a time.
+            (EngineHang, EgressLoss) => false,
+
+            // A provider that is down for all explains why one server cannot reach it.
+            (DnsOutage, DnsBlocked) => false,
+
+            // The blocked voter stops leading, so it has no use for DNS.
+            (AllVotersMove, DnsBlocked) or (DnsBlocked, ChangeDomain) => false,
+
+            // The operator replaces the server that is off.
+            (AllVotersMove, ReplaceServer) => false,
+
+            // The rollout waits for the stalled server, so no server runs the engine.
+            (UpdatesStall, BadEngine) => false,
+
+            // The simulated operator knows an account only by its first name.
+            (CloudOutage, RenameProvider) => false,
+
+            // Every server has a spare address here, which ends its ban.
+            (Ban, SpareAddressLost) => false,
+
+            // The later rollout or upgrade replaces the earlier one.
+            (>= GoodVpnConfig and <= BadEngine, >= GoodVpnConfig and <= BadEngine) or (GoodPackage, BadPackage) => false,
+
+            // A restore replaces the voters and the fleet's settings, so only the faults of outside services last.
+            (not (ObserverOutage or DnsOutage or CloudOutage), Restore) => false,
+            _ => true,
+        };
+
+    private static bool NeedsCloud(FaultKind kind) =>
+        kind
+            is ServerVanishes
+                or (>= CloudOutage and <= Surge)
+                or (>= RenameProvider and <= BadCloudConfig)
+                or ReplaceServer
+                or Scale
+                or JoinByHand
+                or Restore;
+
+    // The operator comes before the fleet orders a replacement. Shared observers often fail a round, so they get 20 minutes.
+    private static TimeSpan VisitAfter(params FaultKind[] kinds) => TimeSpan.FromMinutes(kinds.Contains(ObserverOutage) ? 22 : 9);
+
+    // Only its remedy can end a fault in time.
+    private static TimeSpan DurationOf(params FaultKind[] kinds) => VisitAfter(kinds) + Repairs;
+
+    private static FaultEpisode CheckAlone(int servers, Fault fault)
     {
-        public string?[] Urgent => [.. Causes.Where(cause => cause.Level == VerdictLevel.NeedsYou).Select(cause => cause.Problem.Code)];
+        FaultEpisode episode = Check(servers, hasCloud: servers == 5, fault);
+        if (episode.Samples.Find(sample => sample.HasSymptom) is { } symptom)
+        {
+            // Work that the fleet does for several servers, such as an order for two, has a finding for each.
+            Sample? finding = episode.Samples.Find(sample =>
+                Expected.TryGetValue(fault.Kind, out string[]? codes)
+                    ? sample.Causes is [var only] && codes.Contains(only.Problem.Code)
+                    : sample.Causes.DistinctBy(cause => cause.Problem.Code).Count() == 1
+            );
+            TestContext.Out.WriteLine($"{fault.Kind}: symptom after {symptom.After}, finding after {finding?.After}");
+            Assert.That(finding is not null && finding.After - symptom.After <= Minute - Interval, $"No finding in time. {episode}");
+        }
 
-        public string Text => string.Join(" | ", Causes.Select(cause => $"{cause.Headline}. {cause.You}"));
+        return episode;
+    }
 
-        public override string ToString() => $"{After}: {Text}";
+    private static void CheckTogether(int servers, bool hasCloud, Fault first, Fault second)
+    {
+        using IDisposable all = Assert.EnterMultipleScope();
+        FaultEpisode episode = Check(servers, hasCloud, first, second);
+        Verdict[][] findings =
+        [
+            .. from fault in (Fault[])[first, second]
+            where Expected.ContainsKey(fault.Kind)
+            select Array.FindAll(episode.AtVisit.Causes, cause => Expected[fault.Kind].Contains(cause.Problem.Code)),
+        ];
+
+        // Servers with the same symptom share a finding, which names them all.
+        int shown = findings.SelectMany(causes => causes).Distinct().Sum(cause => Math.Max(1, cause.Servers.Count));
+        Assert.That(episode.Result.Seen, Does.Contain($"fault {first.Kind}").And.Contain($"fault {second.Kind}"));
+        Assert.That(findings.All(causes => causes.Length > 0) && shown >= findings.Length, $"A fault is hidden. {episode}");
+    }
+
+    private static FaultEpisode Check(int servers, bool hasCloud, params Fault[] faults)
+    {
+        FaultKind[] kinds = [.. faults.Select(fault => fault.Kind)];
+        var scenario = new FleetScenario(Seed: 1, Days: 1, servers)
+        {
+            HasCloud = hasCloud,
+            Ipv6Interval = 1,
+            SpareAddresses = kinds.Contains(SpareAddressLost) ? 1 : 0,
+            Faults = faults,
+        };
+        var episode = new FaultEpisode(scenario, VisitAfter(kinds));
+        List<Sample> samples = episode.Samples;
+        IEnumerable<string?> urgent = samples.SelectMany(sample => sample.Urgent).Select(cause => cause.Problem.Code).Distinct();
+        TimeSpan due = (samples.Find(sample => sample.HasSymptom)?.After ?? TimeSpan.Zero) + Minute;
+
+        Assert.That(episode.Result.Violation, Is.Null, episode.Result.Describe());
+        Assert.That(urgent.Except(kinds.SelectMany(kind => Expected.GetValueOrDefault(kind, []))), Is.Empty, $"Wrong finding. {episode}");
+        Assert.That(samples.Max(sample => sample.Urgent.Length), Is.LessThanOrEqualTo(faults.Length), $"Too many findings. {episode}");
+        Assert.That(
+            samples.Where(sample => sample is { HasSymptom: true, Causes: [] } && sample.After >= due),
+            Is.Empty,
+            $"No finding. {episode}"
+        );
+        Assert.That(episode.FalseRemedies, Is.Empty, $"False remedy. {episode}");
+        Assert.That(
+            samples.Where(sample => sample.Urgent is not [] && sample.After >= DurationOf(kinds)),
+            Is.Empty,
+            $"Not repaired. {episode}"
+        );
+        return episode;
     }
 }

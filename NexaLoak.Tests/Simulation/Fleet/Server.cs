@@ -88,6 +88,9 @@ internal sealed class Server(World world, int number)
 
     public bool IsGone { get; private set; }
 
+    /// <summary>Whether it has sent a false report.</summary>
+    public bool IsCompromised { get; set; }
+
     public bool WasPublished { get; set; }
 
     /// <summary>Whether the operator, scaling or a successor has asked for the removal of this very server.</summary>
@@ -221,6 +224,11 @@ internal sealed class Server(World world, int number)
         FleetView view = world.Log.State.View;
         if (Replica.View != view && !HasAsExitNode(FaultKind.UpdatesStall))
         {
+            if (view.Fleet.Services.GetValueOrDefault(Name)?.Starts > Replica.View.Fleet.Services.GetValueOrDefault(Name)?.Starts)
+            {
+                Faults.Repair(FaultKind.EngineHang);
+            }
+
             Internals.ViewOf(Replica) = view;
             ReceivedAt = world.Now;
             Internals.AnnouncementsOf(Replica) = world.Log.State.Announcements;

@@ -19,6 +19,7 @@ internal sealed class UserModel(World world)
     private readonly SortedDictionary<string, UserRecord> _users = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Id, long Period), ulong> _bytes = [];
     private readonly List<Transfer> _unreported = [];
+    private readonly List<Transfer> _reported = [];
     private readonly Dictionary<Server, SentReport> _lastReports = [];
     private int _serial;
 
@@ -93,6 +94,7 @@ internal sealed class UserModel(World world)
     /// <summary>A compromised server claims more than any line can carry. None of it may count.</summary>
     public void ReportFalsely(Server server)
     {
+        server.IsCompromised = true;
         Report();
         if (CanReport(server))
         {
@@ -122,12 +124,24 @@ internal sealed class UserModel(World world)
 
         _users.Clear();
         _bytes.Clear();
+        _reported.Clear();
         foreach (FleetUser user in world.Fleet.Users.Users.Values)
         {
             _users[user.Name] = user.ToRecord();
             UserTraffic traffic = world.Fleet.Traffic.Users.GetValueOrDefault(user.Number, UserTraffic.None);
             _bytes[(user.Id, PeriodOf(_users[user.Name], traffic.Latest.PeriodUnixMs))] = traffic.Latest.Up + traffic.Latest.Down;
         }
+    }
+
+    /// <summary>The removal of a compromised server undoes all its reports, also the true ones.</summary>
+    public void FollowSeizure(Server server)
+    {
+        foreach ((_, string id, long period, ulong bytes) in _reported.Where(pass => pass.Server == server))
+        {
+            _bytes[(id, period)] -= bytes;
+        }
+
+        _reported.RemoveAll(pass => pass.Server == server);
     }
 
     public Dictionary<string, string> ValidNamesById() => _users.Keys.Where(IsValid).ToDictionary(name => _users[name].Id);
@@ -218,6 +232,7 @@ internal sealed class UserModel(World world)
 
     private void Expect(List<Transfer> transfers)
     {
+        _reported.AddRange(transfers);
         foreach ((_, string id, long period, ulong bytes) in transfers)
         {
             _bytes[(id, period)] = _bytes.GetValueOrDefault((id, period)) + bytes;
