@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Xray.Config;
@@ -108,6 +109,28 @@ public sealed class EngineSupervisorTests
         await time.AdvanceUntilAsync(() => trial.IsCompleted, "the trial is over");
         Assert.That(await trial, Is.EqualTo(end));
         await keeper.StopAsync(CancellationToken.None);
+    }
+
+    [Test]
+    public async Task An_operators_stop_explains_failed_checks_until_they_have_run_again()
+    {
+        using var folder = new TempDirectory();
+        var time = new ManualTimeProvider();
+        VpnSettings settings = new(443) { Run = VpnRun.Child };
+        var reporter = new VpnReporter(settings);
+        await using var host = new FakeHost(folder.Path);
+        using var supervisor = new EngineSupervisor(settings, host, reporter, time, NullLogger<EngineSupervisor>.Instance);
+        File.WriteAllText(host.File, "{}");
+        supervisor.Hold(true);
+        await supervisor.StartAsync(CancellationToken.None);
+        await Eventually.Holds(() => reporter.Report.ProcessError.Length > 0, "it is stopped");
+
+        supervisor.Hold(false);
+        await Eventually.Holds(() => reporter.Report.State is VpnServiceState.Running, "it runs");
+
+        Assert.That(EngineErrors.Of(reporter.Report).Exit, Does.Contain("is starting again"));
+        await time.AdvanceUntilAsync(() => EngineErrors.Of(reporter.Report).Exit.Length == 0, "the stop is forgotten");
+        await supervisor.StopAsync(CancellationToken.None);
     }
 
     [Test]

@@ -18,7 +18,7 @@ internal static partial class EngineFaults
         from server in fleet.Vitals.Keys.Union([view.Name]).Except(UpgradeFindings.Interrupted(fleet, view))
         let error = Words.Sentence(Of(fleet, view, server).Exit)
         where error.Length > 0 && fleet.Services.GetValueOrDefault(server) is not { IsStopped: true }
-        let since = view.StartOf(server == view.Name ? ObservedWaits.EngineRestart : ObservedWaits.EngineRestartOn(server))
+        let since = view.StartOf(ObservedWaits.EngineRestart(server))
         select TakenPort().Match(error) is { Success: true } taken && !fleet.VpnRollout.RunsCandidate(server)
             ? PortInUse(server, since, taken.Groups["port"].Value, taken.Groups["unit"].Value)
             : new Wait(

@@ -8,12 +8,11 @@ internal static class ObservedWaits
 {
     public const string Adoption = "adoption";
     public const string CatchingUp = "catching-up";
-    public const string EngineRestart = "engine-restart";
     public const string PrivateServer = "private-server";
     public const string EngineRequest = "engine-request";
 
-    /// <summary>The <see cref="EngineRestart"/> of another server.</summary>
-    public static string EngineRestartOn(string server) => $"{EngineRestart}/{server}";
+    /// <summary>The wait for an engine that should run. After an operator's stop, it begins with the start.</summary>
+    public static string EngineRestart(string server) => $"engine-restart/{server}";
 
     /// <summary>The drain of a server before its engine restarts.</summary>
     public static string RestartDrain(string server) => $"restart-drain/{server}";
@@ -28,13 +27,15 @@ internal static class ObservedWaits
     public static string Publication(FleetData fleet, string server) => $"publication/{server}/{fleet.Published.Count}";
 
     /// <summary>The waits that are in progress.</summary>
-    public static IEnumerable<string> Of(FleetData fleet, bool isCatchingUp, VpnReport vpn)
+    public static IEnumerable<string> Of(FleetData fleet, string self, bool isCatchingUp, VpnReport vpn)
     {
         string?[] waits =
         [
             isCatchingUp ? CatchingUp : null,
-            EngineErrors.Of(vpn).Exit.Length > 0 ? EngineRestart : null,
-            .. fleet.Vitals.Where(server => server.Value.Engine.Exit.Length > 0).Select(server => EngineRestartOn(server.Key)),
+            .. from server in fleet.Vitals.Keys.Union([self])
+            let engine = server == self ? EngineErrors.Of(vpn) : fleet.Vitals[server].Engine
+            where engine.Exit.Length > 0 && fleet.Services.GetValueOrDefault(server) is not { IsStopped: true }
+            select EngineRestart(server),
             fleet.Containment.WaitingUsers > 0 ? PrivateServer : null,
             fleet.Engine.Requested.Length > 0 && !fleet.VpnRollout.IsActive ? EngineRequest : null,
             .. fleet.RestartDrains.Where(fleet.IsDrainedForRestart).Select(RestartDrain),

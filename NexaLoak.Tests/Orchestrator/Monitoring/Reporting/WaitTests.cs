@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
@@ -11,6 +12,7 @@ using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
+using Raft.Core.Membership;
 
 namespace NexaLoak.Tests.Orchestrator.Monitoring.Reporting;
 
@@ -46,7 +48,8 @@ internal sealed class WaitTests
     public void A_wait_needs_the_operator_from_its_limit_on(string wait, int minutes, string before, string? after, string remedy)
     {
         (FleetData fleet, NodeView view) = Begin(wait);
-        view = view with { WaitStarts = ObservedWaits.Of(fleet, !view.IsFresh, view.Vpn).ToImmutableDictionary(key => key, _ => Start) };
+        IEnumerable<string> waits = ObservedWaits.Of(fleet, view.Name, !view.IsFresh, view.Vpn);
+        view = view with { WaitStarts = waits.ToImmutableDictionary(key => key, _ => Start) };
         Verdict At(long ms, string headline) =>
             FleetSummary.Of(fleet, view with { NowUnixMs = Start + ms }).Problems.Single(finding => finding.Headline == headline);
 
@@ -67,18 +70,28 @@ internal sealed class WaitTests
     }
 
     [Test]
+    public void The_time_of_an_operators_stop_does_not_count_as_a_wait_for_the_engine([Values] bool isStopped)
+    {
+        (FleetData fleet, NodeView view) = Begin("exited");
+        fleet = fleet with { Services = fleet.Services.SetItem("n1", ServiceVerdict.None with { IsStopped = isStopped }) };
+
+        Assert.That(ObservedWaits.Of(fleet, "n1", false, view.Vpn).Contains(ObservedWaits.EngineRestart("n1")), Is.EqualTo(!isStopped));
+    }
+
+    [Test]
     public async Task A_node_times_the_waits_whose_start_the_state_lacks()
     {
         (var time, var log, var vpn) = (new ManualTimeProvider(), new FakeLog(), new VpnReporter(new VpnSettings(443)));
         long stopped = time.GetUtcNow().ToUnixTimeMilliseconds();
         vpn.OnStopped("exit code 1");
-        var timer = new WaitTimer(new FakeRaft(log), log.State, vpn, time, NullLogger<WaitTimer>.Instance);
+        var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", "", "", new Dictionary<NodeId, string>());
+        var timer = new WaitTimer(self, new FakeRaft(log), log.State, vpn, time, NullLogger<WaitTimer>.Instance);
         await using var running = RunningWork.Start(timer);
         NodeView Look() => timer.AddToView(View, FleetData.Empty);
 
         await Eventually.Holds(() => !Look().WaitStarts.IsEmpty, "the wait is noticed");
         await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(25));
-        Assert.That(Look().WaitStarts[ObservedWaits.EngineRestart], Is.EqualTo(stopped));
+        Assert.That(Look().WaitStarts[ObservedWaits.EngineRestart("n1")], Is.EqualTo(stopped));
 
         vpn.OnRunning();
         await time.AdvanceUntilAsync(() => Look().WaitStarts.IsEmpty, "the wait ends");

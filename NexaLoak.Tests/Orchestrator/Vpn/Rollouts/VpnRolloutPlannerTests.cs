@@ -432,7 +432,9 @@ public sealed partial class VpnRolloutPlannerTests
         NodeView view = RolloutLog.LeaderView with
         {
             NowUnixMs = FleetBuilder.Time + (minutes * TimeSpan.MillisecondsPerMinute),
-            WaitStarts = ObservedWaits.Of(Fleet, false, VpnReport.Elsewhere).ToImmutableDictionary(wait => wait, _ => FleetBuilder.Time),
+            WaitStarts = ObservedWaits
+                .Of(Fleet, "n1", false, VpnReport.Elsewhere)
+                .ToImmutableDictionary(wait => wait, _ => FleetBuilder.Time),
         };
         return VpnRolloutFindings.Of(Fleet, view).Single();
     }

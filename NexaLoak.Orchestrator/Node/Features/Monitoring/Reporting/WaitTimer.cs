@@ -7,9 +7,14 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Features.Monitoring.Reporting;
 
 /// <summary>Notes when each of the <see cref="ObservedWaits"/> began, whether or not anyone reads the status.</summary>
-internal sealed class WaitTimer(IRaft raft, FleetState state, IVpnReporter vpn, TimeProvider time, ILogger<WaitTimer> logger)
-    : Controller(time, logger),
-        IStatusSource
+internal sealed class WaitTimer(
+    NodeDescription node,
+    IRaft raft,
+    FleetState state,
+    IVpnReporter vpn,
+    TimeProvider time,
+    ILogger<WaitTimer> logger
+) : Controller(time, logger), IStatusSource
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
@@ -26,7 +31,8 @@ internal sealed class WaitTimer(IRaft raft, FleetState state, IVpnReporter vpn, 
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
         long now = Time.GetUtcNow().ToUnixTimeMilliseconds();
-        string[] current = [.. ObservedWaits.Of(state.View.Fleet, raft.Status is { IsReady: false, Leader.IsNone: false }, vpn.Report)];
+        bool isCatchingUp = raft.Status is { IsReady: false, Leader.IsNone: false };
+        string[] current = [.. ObservedWaits.Of(state.View.Fleet, node.Name, isCatchingUp, vpn.Report)];
 
         // One good sample does not end a wait: an engine that keeps exiting also runs for a moment.
         _starts = current.Union(_previous).ToImmutableDictionary(wait => wait, wait => _starts.GetValueOrDefault(wait, now));

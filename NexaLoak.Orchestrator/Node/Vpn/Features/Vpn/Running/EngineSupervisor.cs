@@ -133,6 +133,7 @@ internal sealed partial class EngineSupervisor(
     {
         await host.StopAsync(cancellationToken);
         reporter.OnStopped(Held);
+        reporter.RecentExit = "An operator had stopped it, and it is starting again.";
         LogEnded(Held);
     }
 
