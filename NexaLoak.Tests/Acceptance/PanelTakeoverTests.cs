@@ -62,6 +62,37 @@ public sealed class PanelTakeoverTests
     }
 
     [Test]
+    public async Task Hardware_limits_for_everybody_and_a_blocked_customer_need_only_force_and_take_no_slot()
+    {
+        await using World world = await World.StartAsync();
+        using PanelServer panel = await PanelServer.InstallAsync(world, "3x-ui");
+
+        // Ben is tested first, because Anna is about to run out. A rule blocks his traffic.
+        await QueryAsync(
+            panel,
+            """
+            UPDATE clients SET limit_hwid = 1;
+            UPDATE client_traffics SET up = total - down - 500000000 WHERE email = 'anna';
+            UPDATE settings SET value = json_set(value, '$.routing.rules[2]', json('{"user": ["ben"], "outboundTag": "blocked"}'))
+            WHERE key = 'xrayTemplateConfig';
+            """
+        );
+        await panel.Server.RunAsync("systemctl restart x-ui");
+        await panel.Server.WaitAsync(": </dev/tcp/127.0.0.1/2096");
+
+        ProgramResult unforced = await panel.Workstation.TryAsync(PanelServer.Command);
+        Assert.That(unforced.Text + unforced.ErrorText, Does.Contain("hardware ID").And.Contain("--force"));
+        await panel.Server.RunAsync("test ! -e /usr/bin/nexaloak");
+
+        string output = await panel.Workstation.RunAsync($"{PanelServer.Command} --force");
+
+        Assert.That(output, Does.Contain("Tested as a customer: another customer's link"));
+        await panel.WaitForOwnerAsync(isFleet: true);
+        await panel.AssertServedByAsync(panel.Server);
+        Assert.That((await QueryAsync(panel, "SELECT count(*) FROM client_hwids;")).Trim(), Is.EqualTo("0"));
+    }
+
+    [Test]
     public async Task A_restore_names_the_geo_files_first_and_then_serves_the_same_config()
     {
         await using World world = await World.StartAsync();
@@ -78,6 +109,21 @@ public sealed class PanelTakeoverTests
 
         await panel.AssertServedByAsync(next);
     }
+
+    // The server has SQLite only in the stand-in's private Python.
+    private static Task<string> QueryAsync(PanelServer panel, string sql) =>
+        panel.Server.RunAsync(
+            $""""
+            export PYTHONHOME=/opt/stand-in/usr LD_LIBRARY_PATH="/opt/stand-in/usr/lib/$HOSTTYPE-linux-gnu"
+            "$PYTHONHOME/bin/python3" - <<'END'
+            import sqlite3
+            database = sqlite3.connect("/etc/x-ui/x-ui.db", timeout=10, isolation_level=None)
+            for statement in """{sql}""".split(";"):
+                for row in database.execute(statement):
+                    print(*row)
+            END
+            """"
+        );
 
     private static async Task AssertNoKeyIsShownAsync(Server voter, Server second, string printed)
     {
