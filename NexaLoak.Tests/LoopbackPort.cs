@@ -8,7 +8,10 @@ internal static class LoopbackPort
 {
     public static IPEndPoint Reserve()
     {
-        var address = new IPAddress([127, (byte)Random.Shared.Next(2, 255), (byte)Random.Shared.Next(1, 255), (byte)Random.Shared.Next(1, 255)]);
+        // macOS has only one loopback address.
+        IPAddress address = OperatingSystem.IsMacOS()
+            ? IPAddress.Loopback
+            : new([127, (byte)Random.Shared.Next(2, 255), (byte)Random.Shared.Next(1, 255), (byte)Random.Shared.Next(1, 255)]);
         using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         socket.Bind(new IPEndPoint(address, 0));
         return (IPEndPoint)socket.LocalEndPoint!;

@@ -11,8 +11,8 @@ permissions:
 env:
   NEXALOAK_ALLOWED_SKIPS: .ci/allowed-skips
 
-# Together, these jobs do what .ci/run does on one machine.
 jobs:
+  # Together, these jobs do what .ci/run does on one machine.
   run:
     name: ${{ matrix.option }}
     strategy:
@@ -46,3 +46,23 @@ jobs:
           if-no-files-found: ignore
           path: |
             artifacts/test-durations.tsv
+
+  # The library's default tests on other platforms. raft-jepsen and the benchmarks need Linux.
+  library:
+    name: library on ${{ matrix.system }}
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-2025, macos-15, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 60
+    steps:
+      # Tests compare their output with files that have Unix line endings.
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v4
+      - uses: actions/setup-dotnet@v4
+        with:
+          dotnet-version: 10.0.401
+      - run: >-
+          dotnet test NexaLoak.Tests/Raft -c Release
+          --filter 'TestCategory!=Long&TestCategory!=Nightly&FullyQualifiedName!~Tests.Jepsen.&FullyQualifiedName!~Tests.Benchmarks.'

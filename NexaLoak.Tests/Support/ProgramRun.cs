@@ -22,6 +22,8 @@ internal sealed class ProgramRun : IDisposable
 
     private ProgramRun(IEnumerable<string> command, bool killsTree, Action<string>? log = null)
     {
+        Prerequisites.Require(OperatingSystem.IsLinux(), "linux", "Tests start their programs with GNU env.");
+
         // A shell lets its background jobs ignore Ctrl-C, and whatever they start inherits that: here it shall be heard in any case.
         var start = new ProcessStartInfo("env", ["--default-signal=HUP,INT,QUIT", .. command])
         {

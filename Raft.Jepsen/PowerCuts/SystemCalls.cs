@@ -6,7 +6,7 @@ namespace Raft.Jepsen.PowerCuts;
 /// <summary>Calls of Linux that .NET does not have.</summary>
 internal static partial class SystemCalls
 {
-    private const int OpenDirectory = 0x90000; // O_RDONLY | O_DIRECTORY | O_CLOEXEC
+    private const int ReadOnly = 0x80000; // O_RDONLY | O_CLOEXEC. O_DIRECTORY has another value on arm64.
     private const nuint ShutDownFileSystem = 0x8004_587D; // EXT4_IOC_SHUTDOWN, which is XFS_IOC_GOINGDOWN too
     private const uint WithoutFlushingTheLog = 2;
 
@@ -16,7 +16,7 @@ internal static partial class SystemCalls
     /// <exception cref="IOException">It did not work.</exception>
     public static void CutPower(string mountPoint)
     {
-        using SafeFileHandle directory = OpenFile(mountPoint, OpenDirectory);
+        using SafeFileHandle directory = OpenFile(mountPoint, ReadOnly);
         uint how = WithoutFlushingTheLog;
         if (directory.IsInvalid || Control(directory, ShutDownFileSystem, ref how) != 0)
         {

@@ -140,6 +140,7 @@ public sealed class GrpcRaftTransportTests
     }
 
     [Test]
+    [Platform("Linux")]
     public async Task A_peer_that_reads_nothing_fills_its_queue_and_no_more()
     {
         var options = new GrpcTransportOptions { MaxQueuedMessages = 100, ConnectTimeout = TimeSpan.FromMinutes(5) };
