@@ -9,12 +9,20 @@
 #   ./test.sh --all         all of the above with every seed, as .ci/run does
 #   ./test.sh --group=NAME  one part of --all: library, simulation, orchestrator or fleets
 #   ./test.sh --nightly     the longest scenarios and searches, with the native package; as root
+#   ./test.sh --arm64       one part of --nightly: the arm64 package under qemu. NEXALOAK_ARM64_PACKAGE names a prebuilt package
 #   ./test.sh --faults      the fault campaign: failed checks, bad changes, lost servers, full disks, upgrades from old releases; as root
 #   ./test.sh --scenarios   every demo scenario, with the native binary; as root
 #   ./test.sh --lint        .ci/lint
 #   Several options run one after the other.
 set -euo pipefail
-[ -z "${NEXALOAK_PACKAGE:-}" ] || NEXALOAK_PACKAGE="$(realpath -m "$NEXALOAK_PACKAGE")"
+for variable in NEXALOAK_PACKAGE NEXALOAK_ARM64_PACKAGE; do
+    [ -n "${!variable:-}" ] || continue
+    export "$variable=$(realpath -m "${!variable}")"
+    if [ ! -f "${!variable}" ]; then
+        echo "$variable: there is no file ${!variable}. Name a Debian package, or unset the variable to build one." >&2
+        exit 2
+    fi
+done
 cd "$(dirname "$0")"
 
 usage() { sed -n 's/^#   //p' test.sh; }
@@ -22,7 +30,7 @@ usage() { sed -n 's/^#   //p' test.sh; }
 [ $# -gt 0 ] || set -- default
 for mode; do
     case "$mode" in
-        default | --quick | --long | --acceptance | --all | --nightly | --faults | --scenarios | --lint) ;;
+        default | --quick | --long | --acceptance | --all | --nightly | --arm64 | --faults | --scenarios | --lint) ;;
         --group=library | --group=simulation | --group=orchestrator | --group=fleets) ;;
         -h | --help) usage; exit ;;
         *) { echo "'$mode' is not an option. Use one of these:"; usage; } >&2; exit 2 ;;
@@ -30,11 +38,6 @@ for mode; do
 done
 if [ "$(printf '%s\n' "$@" | sort | uniq -d)" ]; then
     echo "An option is repeated. Name each option once." >&2
-    exit 2
-fi
-
-if [ -n "${NEXALOAK_PACKAGE:-}" ] && [ ! -f "$NEXALOAK_PACKAGE" ]; then
-    echo "NEXALOAK_PACKAGE: there is no file $NEXALOAK_PACKAGE. Name a Debian package, or unset the variable to build one." >&2
     exit 2
 fi
 

@@ -37,9 +37,10 @@ internal sealed class SampleProcess : IDisposable
     public SampleProcess(string program, int node, IEnumerable<string> members, IPEndPoint api, string data, IReadOnlyList<string> wrapper)
     {
         ApiAddress = new Uri($"http://{api}");
+        string host = program.EndsWith(".exe", StringComparison.Ordinal) ? "wine" : "dotnet";
         string[] words =
         [
-            .. wrapper, "dotnet", program, $"--urls={ApiAddress}", $"--Data={data}",
+            .. wrapper, host, program, $"--urls={ApiAddress}", $"--Data={data}",
 
             // Requests would fill the log, and an ending process does not wait long for it.
             "--Logging:LogLevel:Microsoft.AspNetCore=Warning", "--Raft:ClusterId=sample", $"--Raft:NodeId={node}", "--Raft:Snapshots:Entries=1",
