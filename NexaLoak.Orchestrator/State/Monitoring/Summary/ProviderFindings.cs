@@ -16,6 +16,7 @@ internal static class ProviderFindings
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && fleet.Server(node).IsConnected)];
+        ProviderCheck[] all = [.. voters.SelectMany(voter => fleet.ProviderAccess.Of(voter))];
         return from voter in voters
             from check in fleet.ProviderAccess.Of(voter)
             where check.IsFailure
@@ -26,10 +27,10 @@ internal static class ProviderFindings
                 areAll,
                 areAll ? "" : string.Join(' ', failures.Select(one => one.Name))
             ) into same
-            let each = same.Select(failures => Describe([.. failures], same.Key.areAll, view)).ToArray()
+            let each = same.Select(failures => Describe([.. failures], same.Key.areAll, all, view)).ToArray()
             select each is [var only]
                 ? only
-                : Describe([.. same.SelectMany(failures => failures)], same.Key.areAll, view) with
+                : Describe([.. same.SelectMany(failures => failures)], same.Key.areAll, all, view) with
                 {
                     Parts = each,
                 };
@@ -41,14 +42,19 @@ internal static class ProviderFindings
             && fleet.ProviderAccess.Of(voter).All(check => check.Provider != provider);
     }
 
-    private static Verdict Describe((string Voter, ProviderCheck Check)[] failures, bool areAll, NodeView view)
+    private static Verdict Describe((string Voter, ProviderCheck Check)[] failures, bool areAll, ProviderCheck[] all, NodeView view)
     {
         string[] servers = [.. failures.Select(failure => failure.Voter).Distinct()];
         ProviderCheck[] checks = [.. failures.Select(failure => failure.Check).DistinctBy(check => check.Provider)];
         Message provider = checks
             .Select(check => ProviderCheck.NameOf(check.Provider))
             .Aggregate((first, last) => Message.Of("and", $"{first:first} and {last:last}"));
-        long since = failures.Min(failure => failure.Check.SinceUnixMs);
+
+        // Voters notice the end of a shared outage one after the other.
+        long since = all.Where(other => !other.IsFailure && checks.Any(check => check.Provider == other.Provider))
+            .Select(success => success.SinceUnixMs)
+            .Append(failures.Min(failure => failure.Check.SinceUnixMs))
+            .Max();
         Message names = Message.List(servers);
         string error = string.Join(' ', checks.Select(check => Words.Sentence(check.Error)).Distinct());
         Message action =

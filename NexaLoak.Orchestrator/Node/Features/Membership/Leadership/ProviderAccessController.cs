@@ -25,7 +25,8 @@ internal sealed class ProviderAccessController(
 
     private readonly Dictionary<string, ProviderWatch> _watches = new(StringComparer.Ordinal);
     private string[] _leaderFailures = [];
-    private int _fleetFailures;
+    private (string Voter, string Provider)[] _fleetFailures = [];
+    private bool _hasDnsError;
 
     /// <inheritdoc/>
     public override Placement Placement => Placement.Voters;
@@ -60,7 +61,10 @@ internal sealed class ProviderAccessController(
         foreach ((string provider, ProviderWatch watch) in _watches.ToArray())
         {
             await watch.AdvanceAsync(cancellationToken);
-            if (watch.Idle.IsCompleted && (!providers.ContainsKey(provider) || (watch.Error is "" && _leaderFailures.Length == 0)))
+
+            // While another voter still fails, this one's success shows when a shared outage ended.
+            bool isNeeded = _leaderFailures.Length > 0 || _fleetFailures.Any(one => one.Voter != self.Name && one.Provider == provider);
+            if (watch.Idle.IsCompleted && (!providers.ContainsKey(provider) || (watch.Error is "" && !isNeeded)))
             {
                 _watches.Remove(provider);
             }
@@ -95,17 +99,20 @@ internal sealed class ProviderAccessController(
         _leaderFailures = failures;
     }
 
-    // Another voter or a DNS update may be the first to see the end of an outage. The status blames this voter until its next probe.
+    // Another voter or a DNS update may be the first to see the end of an outage.
     private void FollowRecoveries(FleetData fleet)
     {
-        int failures = fleet.ProviderAccess.Voters.Values.Sum(checks => checks.Count(check => check.IsFailure));
-        failures += fleet.Domain.Error.Length > 0 ? 1 : 0;
-        foreach (ProviderWatch watch in _watches.Values.Where(watch => failures < _fleetFailures && watch.Error is { Length: > 0 }))
+        (string, string)[] failures =
+        [
+            .. from voter in fleet.ProviderAccess.Voters from check in voter.Value where check.IsFailure select (voter.Key, check.Provider),
+        ];
+        bool hasRecovery = _fleetFailures.Except(failures).Any() || (_hasDnsError && fleet.Domain.Error.Length == 0);
+        foreach (ProviderWatch watch in _watches.Values.Where(watch => hasRecovery && watch.Error is { Length: > 0 }))
         {
             watch.Repeat();
         }
 
-        _fleetFailures = failures;
+        (_fleetFailures, _hasDnsError) = (failures, fleet.Domain.Error.Length > 0);
     }
 
     // After a restart, a recorded failure stands until the first probe has ended.
