@@ -33,7 +33,9 @@ internal static class AddressFindings
             Message.Of("address_verifying", $"The leader checks that {node.Name:server} answers there."),
             VerificationMs,
             RemedyFor(fleet, node, request.Address)
-        ).At(nowUnixMs);
+        )
+            .At(nowUnixMs)
+            .As(FindingKind.Contact, node.Name);
 
     /// <summary>The finding of a member that hears its leader but does not catch up, while nothing answers at that address.</summary>
     public static Verdict? UnreachedLeader(FleetData fleet, NodeView view) =>

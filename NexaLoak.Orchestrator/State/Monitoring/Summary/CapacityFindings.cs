@@ -17,18 +17,9 @@ internal static class CapacityFindings
             :
             [
                 .. fleet.Machines.Shortage is { } shortage
-                    ?
-                    [
-                        Lacking(shortage, nowUnixMs)
-                            .As(KindOf(fleet, check => shortage.Reason.Contains(check.Error, StringComparison.Ordinal))),
-                    ]
+                    ? [Lacking(shortage, nowUnixMs).As(KindOf(fleet, shortage, nowUnixMs))]
                     : (Verdict[])[],
-                .. fleet
-                    .Machines.Pauses(nowUnixMs)
-                    .Select(pause =>
-                        Paused(pause.Key, pause.Value, nowUnixMs)
-                            .As(KindOf(fleet, check => check.Provider == ProviderCheck.Cloud(pause.Key)))
-                    ),
+                .. fleet.Machines.Pauses(nowUnixMs).Select(pause => Paused(pause.Key, pause.Value, nowUnixMs).As(KindOf(fleet, pause.Key))),
                 .. fleet.Machines.Machines.Values.Where(machine => HasFailedToMove(machine, nowUnixMs)).Select(NotMoved),
             ];
 
@@ -37,11 +28,21 @@ internal static class CapacityFindings
         machine is { Stage: MachineStage.Serving, Note.Length: > 0, Stages: [.., { Stage: MachineStage.Moving }, _] }
         && nowUnixMs - machine.StageUnixMs < TimeSpan.MillisecondsPerHour;
 
-    // It is an effect only of the failure that it is about.
-    private static FindingKind KindOf(FleetData fleet, Func<ProviderCheck, bool> isCause) =>
-        fleet.ProviderAccess.Voters.Values.Any(checks => checks.Any(check => check.IsFailure && isCause(check)))
+    // It is an effect only of an error that it quotes.
+    private static FindingKind KindOf(FleetData fleet, Shortage shortage, long nowUnixMs) =>
+        Failures(fleet)
+            .Select(check => check.Error)
+            .Concat(fleet.Machines.Pauses(nowUnixMs).Select(pause => pause.Value.Reason))
+            .Any(error => shortage.Reason.Contains(error, StringComparison.Ordinal))
             ? FindingKind.CloudOrder
             : FindingKind.Independent;
+
+    // A pause that outlasts the provider's failure is a cause itself.
+    private static FindingKind KindOf(FleetData fleet, string paused) =>
+        Failures(fleet).Any(check => check.Provider == ProviderCheck.Cloud(paused)) ? FindingKind.CloudOrder : FindingKind.Cloud;
+
+    private static IEnumerable<ProviderCheck> Failures(FleetData fleet) =>
+        fleet.ProviderAccess.Voters.Values.SelectMany(checks => checks).Where(check => check.IsFailure);
 
     private static Verdict Lacking(Shortage shortage, long nowUnixMs)
     {

@@ -11,7 +11,7 @@ internal static class ControllerFindings
     private const string Site = "SiteSupervisor";
     private const string Edge = "EdgeSupervisor";
 
-    private static readonly string[] DnsWriters = ["VoterDiscoveryController"];
+    private static readonly string[] DnsWriters = ["VoterDiscoveryController", "TakeoverPublisher"];
 
     /// <summary>The degraded controllers, the asked node's first.</summary>
     public static IEnumerable<(string Server, string Controller, long SinceUnixMs)> Degraded(FleetData fleet, NodeView view) =>
@@ -80,8 +80,11 @@ internal static class ControllerFindings
             "controllers_retried",
             $"{server:server} keeps running and retries {Message.List(controllers):controllers}."
         );
-        return new Wait(problem, since, action, PersistentAfterMs, Wait.SeeLog(server)) { OverdueProblem = problem }
+        (FindingKind kind, long limitMs) = controllers.All(DnsWriters.Contains)
+            ? (FindingKind.DnsPending, DomainFindings.ChangeLimitMs)
+            : (FindingKind.Degraded, PersistentAfterMs);
+        return new Wait(problem, since, action, limitMs, Wait.SeeLog(server)) { OverdueProblem = problem }
             .At(view.NowUnixMs)
-            .As(controllers.All(DnsWriters.Contains) ? FindingKind.DnsPending : FindingKind.Degraded, server);
+            .As(kind, server);
     }
 }

@@ -15,7 +15,9 @@ internal static class DomainFindings
 {
     // Time for the DNS provider to get over a weakness of its own.
     private const long PatienceMs = 120_000;
-    private const long ChangeLimitMs = 600_000;
+
+    /// <summary>How long a change may take to reach DNS.</summary>
+    public const long ChangeLimitMs = 600_000;
 
     /// <summary>What there is to say beyond the servers' own troubles.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
