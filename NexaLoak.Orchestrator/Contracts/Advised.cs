@@ -161,6 +161,8 @@ internal static class Advised
 
     public static Message TurnOnBackups() => Command("createBackupKey", "backup schedule --public-key PUBLIC_KEY");
 
+    public static Message ExportUsers() => Command("exportUsers", "users export users.json");
+
     public static Message SaveBackup() => Command("downloadBackup", "backup save FILE");
 
     public static Message SendBackups() => Command("updateBackupSchedule", "backup schedule --telegram CHAT");

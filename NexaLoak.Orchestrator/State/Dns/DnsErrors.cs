@@ -26,6 +26,9 @@ internal static class DnsErrors
     /// <summary>Part of an error that both a refused token and an outage cause.</summary>
     public const string StatusPage = "www.cloudflarestatus.com";
 
+    /// <summary>Part of the reason for a suspension when another fleet has written a record.</summary>
+    public const string NewerTerm = "was written in term";
+
     /// <summary>An unknown text counts as the provider's own error, which no fault of a server absorbs.</summary>
     public static FindingKind KindOf(string error) =>
         Has(error, Rights) ? FindingKind.DnsProvider

@@ -18,7 +18,8 @@ internal static class EngineFindings
                 "engine_missing",
                 $"{Message.List(servers):servers} {(servers.Length == 1 ? "lacks" : "lack")} {group.Key.Failed:engine}"
             );
-            yield return new Verdict(VerdictLevel.NeedsYou, headline, 0, "", Words.Sentence(group.Key.Error));
+            FindingKind kind = group.Key.Failed == fleet.Engine.Name ? FindingKind.EngineFile : FindingKind.Independent;
+            yield return new Verdict(VerdictLevel.NeedsYou, headline, 0, "", Words.Sentence(group.Key.Error)).As(kind, servers);
         }
 
         if (VpnRevisions.QueuedEngine(fleet) is { Length: > 0 } engine)

@@ -46,6 +46,6 @@ internal sealed class VoterCalls(string authorityFile, string keyFile, string re
         }
 
         throw new OperatorException(
-            $"{what} is not available: {(errors.Count == 0 ? "no voter has a fleet port." : string.Join(' ', errors))}");
+            $"{what} is not available: {(errors.Count == 0 ? "no other voter is known." : string.Join(' ', errors))}");
     }
 }

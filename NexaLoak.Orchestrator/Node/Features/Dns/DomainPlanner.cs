@@ -144,10 +144,8 @@ internal static class DomainPlanner
         changes.Where(change => !context.Deferred.Contains(change.Subject));
 
     private static string NewerTerm(DomainRecord record, PlanContext context) =>
-        $"Record {record.Id} ({record.Address}) was written in term {record.Owner!.Term}, but the current term is {context.Term}: either "
-            + $"this node is no longer the leader, or another fleet is also named {context.Cluster}. If the fleet was restored or "
-            + "recovered on another server, stop this one. If this fleet's data was lost, restore a backup with 'nexaloak up --restore', "
-            + "or else delete its old records manually.";
+        $"Record {record.Id} ({record.Address}) {DnsErrors.NewerTerm} {record.Owner!.Term}, but the current term is {context.Term}: either "
+            + $"this node is no longer the leader, or another fleet is also named {context.Cluster}.";
 
     private static string Addresses(IEnumerable<DomainRecord> records) => string.Join(", ", records.Select(record => record.Address));
 }

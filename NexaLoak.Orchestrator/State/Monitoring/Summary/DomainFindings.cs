@@ -88,6 +88,11 @@ internal static class DomainFindings
     private static Message HowToResume(FleetData fleet) =>
         DrainedResort(fleet) is { } drained
             ? Message.Of("undrain_working", $"A drained server works. To send users to it, run {Advised.Undrain(drained.Name):undrain}.")
+        : fleet.Domain.Frozen.Contains(DnsErrors.NewerTerm, StringComparison.Ordinal)
+            ? Message.Of("stop_old_fleet",
+                $"If the fleet was restored or recovered on another server, this one may have newer users. Save them with "
+                    + $"{Advised.ExportUsers():export} here, import that file there, and stop this server. If this fleet's data was "
+                    + $"lost, run 'nexaloak up --restore', or delete its old DNS records.")
             : Message.Of("resume_dns", $"Fix the cause to resume DNS updates.");
 
     private static string? NoteOf(FleetData fleet, ServerSummary server) => fleet.Names.Notes

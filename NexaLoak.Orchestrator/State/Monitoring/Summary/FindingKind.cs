@@ -12,6 +12,7 @@ internal enum FindingKind
     Contact,
     Host,
     TakenPort,
+    EngineFile,
     Config,
     Engine,
     Program,
@@ -32,7 +33,7 @@ internal enum FindingKind
     Reach,
     Ipv6,
     Degraded,
-    DnsPending,
     DnsSuspended,
+    DnsPending,
     Independent,
 }

@@ -12,13 +12,14 @@ internal static class RootCauses
     public static FindingKind[] EffectsOf(FindingKind cause) =>
         cause switch
         {
-            Disk => [Node, Contact, Host, Config, Engine, Program, Degraded, .. Outage],
+            Disk => [Node, Contact, Host, EngineFile, Config, Engine, Program, Degraded, .. Outage],
             SecretsKey => [Config, DnsProvider, DnsChallenge, Renewal, Certificate, Degraded, DnsPending],
             FleetTime => [DnsProvider, DnsChallenge, Renewal, Certificate, OwnCertificate, Validity, DnsPending],
             ServerClock or Certificate or OwnCertificate or NewCertificate => [Validity],
             Unconfirmed => [Contact],
             Contact => [Ipv6, Degraded, .. Outage],
             Host or TakenPort => [Config, Engine, Program, Degraded, .. Outage],
+            EngineFile => [Config, Engine, Service],
             Config => [Engine, Service],
             Engine => [Engine, Degraded, .. Outage],
             Program or Service => [.. Outage.Except([cause])],
@@ -29,6 +30,7 @@ internal static class RootCauses
             DnsChallenge or Renewal => [Certificate],
             Validity or Trust or Checks => [cause, Reach, DnsSuspended],
             Reach => [DnsSuspended],
+            DnsSuspended => [DnsPending],
             _ => [],
         };
 

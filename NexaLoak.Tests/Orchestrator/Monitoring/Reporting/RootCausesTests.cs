@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Fleet.Clock;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
@@ -176,6 +177,33 @@ internal sealed class RootCausesTests
             Story.Of(log.State.View.Fleet, 9).Count(one => one.Outcome == "The site failed: It hung."),
             Is.EqualTo(isActive ? 1 : 0)
         );
+    }
+
+    [Test]
+    public void A_missing_engine_explains_the_config_that_its_server_cannot_use()
+    {
+        const string Engine = "Xray 26.7.28";
+        FleetData fleet = Failing([]).State.View.Fleet;
+        EngineStock stock = EngineStock.From(new ReportEngines { Failed = Engine, Error = "Install it." });
+        fleet = fleet with
+        {
+            Engine = fleet.Engine with { Name = Engine, Stocks = fleet.Engine.Stocks.SetItem("n2", stock) },
+            DocumentUses = fleet.DocumentUses.SetItem("n2", DocumentUse.None with { Refusal = "n2 has no engine." }),
+        };
+
+        Assert.That(FleetSummary.Of(fleet, View).Problems.Select(finding => finding.Problem.Code), Does.Contain("config_unusable"));
+        Assert.That(Causes(fleet, View), Is.EqualTo(["engine_missing"]));
+    }
+
+    [Test]
+    public void A_fleet_that_was_restored_elsewhere_is_told_to_save_its_users_and_promises_no_record()
+    {
+        FleetData fleet = Failing([]).State.View.Fleet;
+        fleet = fleet with { Published = fleet.Published.Clear(), Domain = new(1, $"Record r1 {DnsErrors.NewerTerm} 9.", "") };
+
+        Assert.That(FleetSummary.Of(fleet, View).Problems.Select(finding => finding.Problem.Code), Does.Contain("not_in_dns_yet"));
+        Assert.That(Causes(fleet, View), Is.EqualTo(["dns_suspended"]));
+        Assert.That(FleetSummary.Of(fleet, View).Verdict.You, Does.Match("users export.*import that file.*stop this server"));
     }
 
     private static FakeLog Failing(int[] servers, params CheckResult[] results)

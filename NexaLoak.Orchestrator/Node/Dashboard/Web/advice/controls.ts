@@ -88,7 +88,7 @@ function control(fleet: Fleet, { operation, args, text }: Message): Child {
     case "getClouds": case "setCloudConfig": return link(t("Cloud accounts"), "#servers", "clouds");
     case "getEngine": return link(t("Engine"), "#vpn", "engine");
     case "listAuditEntries": return link(t("Audit log"), "#settings", "audit");
-    case "listUsers": case "getUser": return link(t("Users"), "#users");
+    case "listUsers": case "getUser": case "exportUsers": return link(t("Users"), "#users");
     case "getCertificate": case "listDnsNames": case "retireDnsName": return link(usual || t("Domain names"), "#settings", "names");
     case "listSpareAddresses": case "removeSpareAddress": return link(usual || t("Spare addresses"), serverLink(name), "spare-addresses");
     case "listWebhooks": case "setWebhook": return opens(tasks.showWebhooks, "Webhook");

@@ -136,7 +136,7 @@ internal sealed partial class EngineDownloader(
         catch (OperatorException error)
         {
             // The remedy comes first, because the list of the voters' errors may be cut.
-            throw new OperatorException($"If the download keeps failing, install the engine again. {error.Message}", error);
+            throw new OperatorException($"{EngineText.HowToInstall(build.Name)} {error.Message}", error);
         }
     }
 
