@@ -84,7 +84,7 @@ internal static class StatusCommand
         {
             throw new OperatorException(
                 $"{error.Message} A node that was removed from its fleet stops by itself, and says so in its log. "
-                    + "An overloaded one may answer too late. Check that 'nexaloak node serve' runs there.",
+                    + "An overloaded one may answer too late. Run 'nexaloak doctor' there.",
                 error);
         }
 

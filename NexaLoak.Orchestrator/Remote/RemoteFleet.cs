@@ -79,6 +79,7 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
                     : $"No server of {profile.Domain} can be used. "
                         + string.Join(' ', _failures.Select(failure => $"{failure.Key}: {failure.Value}"))
                         + $" If a server has a new address or host key, run 'nexaloak up USER@ADDRESS --domain {domain}'."
+                        + " If all voters are lost or reinstalled, run 'nexaloak up USER@ADDRESS --restore'."
             );
         }
 

@@ -123,7 +123,7 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
             relay,
             reason =>
                 $"The node on {Target} is not running: {reason} It may be restarting, so try again in a few seconds. "
-                + "Otherwise start it there with 'systemctl start nexaloak'.",
+                + "Otherwise start it there with 'systemctl start nexaloak'. If that fails, 'nexaloak doctor' there says why.",
             cancellationToken
         );
     }

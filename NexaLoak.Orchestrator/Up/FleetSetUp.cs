@@ -62,7 +62,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         }
         catch (OperatorException error)
         {
-            throw new OperatorException($"{error.Message} To continue, run the command again.", error);
+            throw new OperatorException($"{error.Message} Once that is solved, run the command again to continue.", error);
         }
 
         Task SaveMembersAsync(NodeStatus status) =>

@@ -90,6 +90,29 @@ public sealed class ServeTests
         Assert.That(await again.TerminateAsync(), Is.Zero);
     }
 
+    [Test]
+    [Long]
+    public async Task A_node_with_a_damaged_log_names_the_way_back_for_an_only_voter()
+    {
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
+        using (ProgramRun run = files.Serve())
+        {
+            await files.WaitForLeaderAsync();
+            Assert.That(await run.TerminateAsync(), Is.Zero);
+        }
+
+        await using (FileStream log = File.OpenWrite(Path.Combine(files.Data, "raft", "log.0")))
+        {
+            await log.WriteAsync(Enumerable.Repeat((byte)0x55, 600).ToArray());
+        }
+
+        ProgramResult result = await ProgramRun.RunAsync("serve", "--config", files.Config);
+
+        Assert.That(result.ExitCode, Is.EqualTo(1));
+        Assert.That(result.ErrorText, Does.Contain("damaged").And.Contain("--restore").And.Not.Contain("restore the directory"));
+    }
+
     private static async Task<bool> HasGivenUpAsync(HttpClient http)
     {
         JsonElement status = JsonElement.Parse(await http.GetStringAsync("api/v1/status"));
@@ -105,7 +128,7 @@ public sealed class ServeTests
         Assert.That(result.ExitCode, Is.EqualTo(1));
         Assert.That(result.Errors, Has.Count.EqualTo(1));
         Assert.That(result.Errors[0], Does.StartWith("nexaloak: http://127.0.0.1:").And.Contain("cannot be reached"));
-        Assert.That(result.Errors[0], Does.EndWith("Check that 'nexaloak node serve' runs there."));
+        Assert.That(result.Errors[0], Does.EndWith("Run 'nexaloak doctor' there."));
     }
 
     [Test]

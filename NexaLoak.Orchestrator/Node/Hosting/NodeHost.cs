@@ -108,9 +108,18 @@ internal static partial class NodeHost
                 throw;
             }
         }
-        catch (Exception error) when (error is StorageOpenException or StorageCorruptedException)
+        catch (StorageOpenException error)
         {
             throw new OperatorException(error.Message, error);
+        }
+        catch (StorageCorruptedException error)
+        {
+            // The library's remedy knows neither the fleet's backups nor that an only voter cannot be replaced.
+            string cause = error.Message.Split(" Replace this node")[0];
+            throw new OperatorException(
+                $"{cause} If the fleet still has a leader, remove this server with 'nexaloak servers remove', and add it again with "
+                    + "'nexaloak up'. If this is the only voter, run 'nexaloak up USER@ADDRESS --restore' on your own machine.",
+                error);
         }
         catch (Exception error) when (error is CertificateException or ValidationException)
         {

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Recovery;
@@ -69,7 +70,9 @@ internal static class RestoreCheck
             ? true
             : throw new OperatorException(
                 $"{occupied.Host} has the node {occupied.Node!.Name}, and a restore needs empty servers. Leave it out: "
-                    + "an exit node finds the restored fleet by itself. If it is a voter, start it instead."
+                    + "an exit node finds the restored fleet by itself. If it is a voter, start it instead. If its data is damaged, "
+                    + $"fetch any newer backup from {PackageLayout.DataDirectory}/backups, run '{PackageLayout.ResetCommand}' there, "
+                    + $"and restore again. {PackageLayout.ResetNote}"
             );
     }
 }

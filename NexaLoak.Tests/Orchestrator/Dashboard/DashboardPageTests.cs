@@ -258,7 +258,7 @@ public sealed class DashboardPageTests
         ProgramResult said = await ProgramRun.RunAsync("status", "--api", node.Urls.Single());
 
         Assert.That(said.ExitCode, Is.EqualTo(1));
-        Assert.That(string.Join(' ', said.Errors), Does.Contain("api.name").And.Not.Contain("'nexaloak node serve' runs"));
+        Assert.That(string.Join(' ', said.Errors), Does.Contain("api.name").And.Not.Contain("'nexaloak doctor' there"));
     }
 
     [Test]

@@ -39,6 +39,7 @@ public sealed class RestoreCheckTests
         Assert.That(Refusal(Running, "another backup", Member(1)), Does.Contain("second fleet"));
         Assert.That(Refusal(leaderless, null, Empty(7)), Does.Contain("'nexaloak node recover'"));
         Assert.That(Refusal(Lost, null, Empty(7), Member(2, isActive: false)), Does.StartWith("h2 has the node n2"));
+        Assert.That(Refusal(Lost, null, Member(2, isActive: false)), Does.Match("data is damaged.*backups.*tar .*rm -rf.*restore again"));
         Assert.That(Refusal(Unfounded, null, Empty(7)), Does.Contain("belongs to the fleet nl-1").And.Contain("--out"));
     }
 
