@@ -210,6 +210,7 @@ public sealed class OneFindingTests(int servers)
             cp -a {Data} data
             mount -t tmpfs -o size=500m tmpfs {Data}
             cp -a data/. {Data}
+            systemctl restart 'nexaloak-*.path' # They watch the directory that is now covered.
             systemctl start nexaloak
             """
         );
