@@ -16,9 +16,8 @@ export const overviewPage = (fleet: Fleet): Child => [
   expiryCard(),
   setupCard(fleet),
   figures(fleet),
-  adviceCard(fleet),
   columns(
-    [card("servers", t("Servers"), null, serverTable(fleet)), trafficCard(fleet.traffic)],
+    [card("servers", t("Servers"), null, serverTable(fleet)), adviceCard(fleet), trafficCard(fleet.traffic)],
     [operationsCard(fleet), incidentsCard(fleet), announcementsCard(fleet)]),
 ];
 
