@@ -41,6 +41,18 @@ internal sealed class ControllerHealth(TimeProvider time)
         }
     }
 
+    /// <summary>Why it is degraded, if it is.</summary>
+    public Exception? CurrentError
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _reported?.Error ?? (RecurringSince() is null ? LastError : _recurring?.Error);
+            }
+        }
+    }
+
     /// <summary>How often it has failed since the node started.</summary>
     public int Failures
     {
@@ -120,7 +132,7 @@ internal sealed class ControllerHealth(TimeProvider time)
             }
 
             _remindedAt = time.GetTimestamp();
-            return _reported?.Error ?? (RecurringSince() is null ? LastError : _recurring?.Error);
+            return CurrentError;
         }
     }
 

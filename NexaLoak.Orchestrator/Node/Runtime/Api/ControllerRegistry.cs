@@ -18,6 +18,12 @@ internal sealed class ControllerRegistry
             .Where(controller => controller.Since is not null)
             .ToImmutableSortedDictionary(one => one.Name, one => one.Since!.Value.ToUnixTimeMilliseconds(), StringComparer.Ordinal);
 
+    /// <summary>The errors that were written for the operator, by controller. Others stay in the log.</summary>
+    public ImmutableDictionary<string, string> Errors =>
+        All.Select(controller => (Name: controller.Key, Error: controller.Value.CurrentError as OperatorException))
+            .Where(controller => controller.Error is not null)
+            .ToImmutableDictionary(one => one.Name, one => one.Error!.Message);
+
     /// <summary>The latest crash of any supervised program; <c>null</c> before the first.</summary>
     public ProgramCrash? LastCrash => All.Values.Select(health => health.LastCrash).MaxBy(crash => crash?.UnixMs);
 

@@ -122,6 +122,7 @@ internal sealed class StatusReader(
             Trouble = OwnTrouble(status),
             DiskFreeMib = disk.FreeMib,
             Degraded = controllers.Degraded,
+            ControllerErrors = controllers.Errors,
             Sightings = sightings.Newest,
             Vpn = vpn.Report,
             Announcements = state.Announcements,

@@ -83,7 +83,10 @@ internal static class ControllerFindings
         (FindingKind kind, long limitMs) = controllers.All(DnsWriters.Contains)
             ? (FindingKind.DnsPending, DomainFindings.ChangeLimitMs)
             : (FindingKind.Degraded, PersistentAfterMs);
-        return new Wait(problem, since, action, limitMs, Wait.SeeLog(server)) { OverdueProblem = problem }
+        IEnumerable<Message> errors = controllers
+            .Where(_ => server == view.Name)
+            .Select(name => (Message)view.ControllerErrors.GetValueOrDefault(name, ""));
+        return new Wait(problem, since, action, limitMs, Message.Join(" ", errors.Append(Wait.SeeLog(server)))) { OverdueProblem = problem }
             .At(view.NowUnixMs)
             .As(kind, server);
     }

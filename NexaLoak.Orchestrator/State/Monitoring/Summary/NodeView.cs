@@ -77,6 +77,9 @@ internal sealed record NodeView
     /// <summary>Its degraded controllers by name, each with the time of its first failure.</summary>
     public ImmutableSortedDictionary<string, long> Degraded { get; init; } = ImmutableSortedDictionary<string, long>.Empty;
 
+    /// <summary>The last error of each of its controllers that names a remedy.</summary>
+    public ImmutableDictionary<string, string> ControllerErrors { get; init; } = ImmutableDictionary<string, string>.Empty;
+
     /// <summary>What its own probes of the VPN services show now, by name of the server.</summary>
     public ImmutableDictionary<string, ServiceReport> Sightings { get; init; } = ImmutableDictionary<string, ServiceReport>.Empty;
 

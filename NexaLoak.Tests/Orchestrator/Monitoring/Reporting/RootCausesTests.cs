@@ -206,6 +206,18 @@ internal sealed class RootCausesTests
         Assert.That(FleetSummary.Of(fleet, View).Verdict.You, Does.Match("users export.*import that file.*stop this server"));
     }
 
+    [Test]
+    public void A_degraded_controller_of_the_asked_node_gives_its_own_remedy()
+    {
+        NodeView view = View with
+        {
+            Degraded = View.Degraded.Add("BackupController", 1),
+            ControllerErrors = View.ControllerErrors.Add("BackupController", "Repair the target.").Add("Recovered", "An old error."),
+        };
+
+        Assert.That(FleetSummary.Of(Failing([]).State.View.Fleet, view).Verdict.You, Does.StartWith("Repair the target. See the error"));
+    }
+
     private static FakeLog Failing(int[] servers, params CheckResult[] results)
     {
         FakeLog log = RolloutLog.Create(3);
