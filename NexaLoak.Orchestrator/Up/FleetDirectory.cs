@@ -29,6 +29,9 @@ internal sealed class FleetDirectory(string location)
     /// <summary>The ID of the last backup that <c>up</c> has begun to install; <c>null</c> for none.</summary>
     public string? LastRestored => ReadList("restored").FirstOrDefault();
 
+    /// <summary>Whether no run of <c>up</c> has finished since then.</summary>
+    public bool IsRestoring => File.Exists(PathOf("restoring"));
+
     /// <summary>The panel of a takeover that is not finished, as <c>inspect.sh</c> prints it; <c>null</c> for none.</summary>
     public string? PendingPanel => ReadList("panel").FirstOrDefault();
 
@@ -131,6 +134,16 @@ internal sealed class FleetDirectory(string location)
     {
         MarkNamed(backup.Fleet.Nodes.Keys);
         PrivateFile.Replace(PathOf("restored"), $"{backup.Id}\n");
+        PrivateFile.Replace(PathOf("restoring"), "");
+    }
+
+    /// <summary>Records that a restore, if there was one, is complete.</summary>
+    public void FinishRestore()
+    {
+        if (IsRestoring)
+        {
+            File.Delete(PathOf("restoring"));
+        }
     }
 
     /// <summary>Records that the fleet runs, and deletes the founder's empty token file.</summary>

@@ -47,6 +47,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             }
 
             string recovery = await new BackupStage(plan, voter, progress).RunAsync(cancellationToken);
+            plan.Directory.FinishRestore();
             if (plan.Panel is not null)
             {
                 plan.Directory.ForgetPanel();

@@ -6,6 +6,9 @@ namespace NexaLoak.Orchestrator.Fleet.Secrets;
 /// <summary>Finds that the leader cannot read the secrets, and has no voter to transfer its leadership to.</summary>
 internal static class SecretFindings
 {
+    /// <summary>The headline.</summary>
+    public static readonly Message Unreadable = Message.Of("secrets_unreadable", $"No reachable voter can read the fleet's secrets");
+
     /// <summary>The finding, if any. A transfer that is possible and keeps failing shows as a degraded controller.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
@@ -19,13 +22,17 @@ internal static class SecretFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                Message.Of("secrets_unreadable", $"No reachable voter can read the fleet's secrets"),
+                Unreadable,
                 holders.Max(node => fleet.Server(node).DisconnectedSince) ?? 0,
                 Message.Of("secrets_unused", $"The fleet cannot use its stored tokens, certificates and keys."),
                 Message.Join(
                     " ",
                     Remedy(fleet, holders),
-                    Message.Of("restore_for_secrets", $"If the key is lost, restore a backup with 'nexaloak backup restore'.")
+                    Message.Of(
+                        "restore_for_secrets",
+                        $"If the key is lost, save the users with {Advised.ExportUsers():export}, and run 'nexaloak up --restore' "
+                            + $"on your own machine."
+                    )
                 )
             ).As(FindingKind.SecretsKey);
         }

@@ -92,7 +92,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                 .. domain?.ServersOf(identity?.Cluster) ?? [],
             ],
         };
-        bool restores = backup is not null && RestoreCheck.IsDue(backup, facts, fleet, directory.LastRestored);
+        bool restores = backup is not null && RestoreCheck.IsDue(backup, facts, fleet, directory.LastRestored, directory.IsRestoring);
         IReadOnlyList<PlannedServer> servers = [];
         obstacles.Try(() => servers = ServerPlanner.Plan(facts, fleet with { IsToBeRestored = restores }));
         if (backup is not null)

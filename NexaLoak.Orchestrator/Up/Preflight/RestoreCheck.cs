@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Xray.Config;
 
@@ -37,8 +38,15 @@ internal static class RestoreCheck
     /// <param name="servers">The servers that the operator has named.</param>
     /// <param name="fleet">What is known of the fleet.</param>
     /// <param name="lastRestored">The ID of the last backup that <c>up</c> has begun to install from this directory.</param>
+    /// <param name="isUnfinished">Whether that restore was interrupted. The newest backup may then be of the restored voter itself.</param>
     /// <exception cref="OperatorException">A restore would do harm.</exception>
-    public static bool IsDue(OpenedBackup backup, IReadOnlyList<ServerFacts> servers, KnownFleet fleet, string? lastRestored)
+    public static bool IsDue(
+        OpenedBackup backup,
+        IReadOnlyList<ServerFacts> servers,
+        KnownFleet fleet,
+        string? lastRestored,
+        bool isUnfinished = false
+    )
     {
         if (fleet.Identity?.Cluster != backup.Content.Cluster)
         {
@@ -49,7 +57,7 @@ internal static class RestoreCheck
         }
 
         ServerFacts? occupied = servers.FirstOrDefault(server => server.Node is not null);
-        if (occupied is not null && lastRestored == backup.Id)
+        if (occupied is not null && (lastRestored == backup.Id || (isUnfinished && backup.Content.Node == fleet.Status?.Node)))
         {
             return false;
         }
@@ -57,9 +65,11 @@ internal static class RestoreCheck
         if (fleet.Status is { } status)
         {
             string remedy =
-                status.Picture?.Fresh == true
-                    ? "To add servers to it, leave out --restore."
-                    : "Run 'nexaloak node recover' there instead, which keeps its newer state.";
+                status.Problems?.Any(finding => finding.Headline == SecretFindings.Unreadable.Text) == true
+                    ? "If its key is lost, save the users with 'nexaloak users export users.json', run "
+                        + $"'{PackageLayout.ResetCommand}' on each voter, restore again, and import that file. {PackageLayout.ResetNote}"
+                : status.Picture?.Fresh == true ? "To add servers to it, leave out --restore."
+                : "Run 'nexaloak node recover' there instead, which keeps its newer state.";
             throw new OperatorException(
                 $"The voter {status.Node} is still running, so a restore would create a second fleet. {remedy} "
                     + "To abandon the old voters, name only empty servers, and a new directory with --out."

@@ -20,7 +20,6 @@ internal sealed partial class AdviceTests
         "node takeover",
         "servers admit",
         "servers rejoin",
-        "backup restore",
         "backup key",
         "backup schedule --public-key",
     ];

@@ -31,6 +31,15 @@ public sealed class RestoreCheckTests
     public void An_interrupted_restore_continues() => Assert.That(RestoreCheck.IsDue(Backup, [Member(5)], Running, Backup.Id), Is.False);
 
     [Test]
+    public void It_also_continues_with_a_backup_that_the_restored_voter_has_made_since()
+    {
+        KnownFleet restored = Running with { Status = Running.Status! with { Node = Backup.Content.Node } };
+
+        Assert.That(RestoreCheck.IsDue(Backup, [Member(1)], restored, "an earlier backup", isUnfinished: true), Is.False);
+        Assert.That(Refusal(restored, "an earlier backup", Member(1)), Does.Contain("second fleet"));
+    }
+
+    [Test]
     public void A_restore_that_would_split_a_fleet_is_refused()
     {
         KnownFleet leaderless = Running with { Status = Running.Status! with { Picture = new PictureStatus(false, null, null) } };

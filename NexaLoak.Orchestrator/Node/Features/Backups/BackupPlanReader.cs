@@ -53,7 +53,8 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
 
     /// <summary>The current plan.</summary>
     /// <exception cref="OperatorException">It has no key.</exception>
-    public BackupPlan Require() => Current is { Key.Length: > 0 } plan ? plan : throw new OperatorException(NoKey);
+    public BackupPlan Require() =>
+        RequireText() is not null && Current is { Key.Length: > 0 } plan ? plan : throw new OperatorException(NoKey);
 
     /// <inheritdoc/>
     protected override BackupPlan Read(string text) => Parse(text);

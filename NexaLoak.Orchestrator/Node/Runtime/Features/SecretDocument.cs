@@ -44,7 +44,9 @@ internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets sec
     /// <summary>The stored text, for a change of a part of it; <c>null</c> for none.</summary>
     /// <exception cref="OperatorException">This server cannot decrypt it yet.</exception>
     public string? RequireText() =>
-        IsKnown ? secrets.Read(name) : throw OperatorException.Unavailable("This voter cannot read the fleet's secrets yet. Try again.");
+        IsKnown
+            ? secrets.Read(name)
+            : throw OperatorException.Unavailable("This voter cannot read the fleet's secrets yet. Try again, or see 'nexaloak status'.");
 
     /// <inheritdoc/>
     public string? FindError(string text) => Parse(text).Error?.Message;
