@@ -4,12 +4,15 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.ControlChannel;
 
 /// <summary>A fleet of one founder that others join, all in processes and on addresses of their own.</summary>
 internal sealed class GrowingFleet : IAsyncDisposable
 {
+    private const int LogLinesShown = 40;
+
     private static int _network = Random.Shared.Next(0, 10_000);
 
     private readonly CloudflareEmulator _cloud;
@@ -161,8 +164,14 @@ internal sealed class GrowingFleet : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        foreach (ProgramRun run in _runs.Values)
+        foreach ((int number, ProgramRun run) in _runs)
         {
+            if (TestContext.CurrentContext.Result.Assertions.Any())
+            {
+                await TestContext.Out.WriteLineAsync(
+                    string.Join('\n', [$"The log of n{number} ends with:", .. run.Output.Concat(run.Errors).TakeLast(LogLinesShown)]));
+            }
+
             run.Dispose();
         }
 
