@@ -122,6 +122,18 @@ public sealed class MembershipTests
     }
 
     [Test]
+    public void A_registration_that_arrives_after_the_removal_does_not_bring_the_server_back([Values] bool isSeized)
+    {
+        FleetState state = Founded();
+        state.Send(new Command { RemoveNode = new RemoveNode { Name = "n3", DueUnixMs = 1, IsSeized = isSeized } });
+        state.Send(new Command { SetVoters = new SetVoters { RaftIds = { 1, 2 } } });
+        Assert.That(state.Send(new Command { ForgetNode = new ForgetNode { Name = "n3" } }).Accepted, Is.True);
+
+        Assert.That(state.Send(FleetBuilder.Register(3), 3).Reason, Does.Contain("was removed from the fleet"));
+        Assert.That(state.View.Fleet.Nodes.Keys, Has.No.Member("n3"));
+    }
+
+    [Test]
     public void The_last_voter_stays()
     {
         FleetState state = Founded();

@@ -36,7 +36,9 @@ internal static class NodeCommands
             return $"An API address must be one line of at most {FleetLimits.TextLength} characters.";
         }
 
-        return WhyTaken(fleet, register, raftId);
+        return WasRemoved(fleet, raftId)
+            ? $"The node with Raft id {raftId} was removed from the fleet. Join it with a new token."
+            : WhyTaken(fleet, register, raftId);
     }
 
     /// <summary>A node registers itself, or a change of its addresses.</summary>
@@ -129,6 +131,14 @@ internal static class NodeCommands
         Services = fleet.Services.Remove(moved.Name),
         Bans = fleet.Bans.Without(moved.Name),
     };
+
+    // A voter can forward commands for some seconds after its removal, because its own state no longer follows the log.
+    private static bool WasRemoved(FleetData fleet, ulong raftId) =>
+        FleetVersion.IsActive(fleet, 7)
+        && fleet.NodeByRaftId(raftId) is null
+        && fleet.Membership is { Voters.IsEmpty: false } membership
+        && raftId <= membership.HighestId
+        && !membership.Voters.Contains(raftId);
 
     private static string? WhyTaken(FleetData fleet, RegisterNode register, ulong raftId)
     {
