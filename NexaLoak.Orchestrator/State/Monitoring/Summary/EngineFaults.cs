@@ -26,7 +26,7 @@ internal static partial class EngineFaults
                 since,
                 $"{server}: {error}",
                 VpnFindings.RestartMs,
-                Message.Of("fix_cause", $"Fix the cause: {error:error}")
+                Message.Join(" ", Message.Of("fix_cause", $"Fix the cause: {error:error}"), UpgradeFindings.RollBack)
             )
             {
                 OverdueProblem = Message.Of("vpn_stays_down", $"The VPN service of {server:server} has exited, and has not restarted"),

@@ -139,10 +139,8 @@ internal static class ServerFindings
         return Message.Join(" ", failed.Count == 0
             ? remedies
             : remedies.Append(Message.Of("restart_vpn",
-                $"Restart the VPN service of {Names(failed):servers}. If it keeps failing after an upgrade, run "
-                    + $"{Advised.Upgrade():upgrade} with the previous package, or with a corrected one once new features are active. "
-                    + $"If the service runs, check that no firewall closes its port."
-                    + $"{Advised.RestartVpn([.. failed.Select(server => server.Name)]):restart}")));
+                $"Restart the VPN service of {Names(failed):servers}. If the service runs, check that no firewall closes its port."
+                    + $"{Advised.RestartVpn([.. failed.Select(server => server.Name)]):restart}")).Append(UpgradeFindings.RollBack));
     }
 
     /// <summary>The remedy for a closed port of an engine that passes a request, such as the server's own over loopback.</summary>

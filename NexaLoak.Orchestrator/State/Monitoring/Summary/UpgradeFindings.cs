@@ -10,6 +10,11 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Tells how far an upgrade is.</summary>
 internal static class UpgradeFindings
 {
+    /// <summary>Ends the remedy for a VPN service that does not run, because the state does not show a manual installation.</summary>
+    public static Message RollBack => Message.Of("roll_back_package",
+        $"If it keeps failing after an upgrade, run {Advised.Upgrade():upgrade} with the previous package, or with a corrected one once "
+            + $"new features are active.");
+
     /// <summary>What there is to say.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
     {
