@@ -88,6 +88,7 @@ public sealed class AddressChangeTests
         await server.BootAsync();
         await Task.WhenAll(server.InstallAsync(), server.CopyAsync(xray, "xray"));
         string printed = await server.RunAsync($"nexaloak up localhost {UpFleet.Options} --engine xray --address {server.Address}");
+        await world.FollowAsync("guides/backup-and-restore.md", "recovery-saved");
 
         await server.MoveAsync("203.0.113.11", PrivateAddress);
         await server.BootAsync();
