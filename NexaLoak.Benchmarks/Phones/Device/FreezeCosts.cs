@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
@@ -58,9 +59,17 @@ internal static class FreezeCosts
 
     private static async Task RequirePagesAsync(Phone phone, TimeSpan limit)
     {
-        if (double.IsInfinity(await Browsing.SecondsOfflineAsync(phone.RequestLargePageAsync, TimeSpan.FromSeconds(3), limit)))
+        ConcurrentQueue<string> results = [];
+        if (double.IsInfinity(await Browsing.SecondsOfflineAsync(RequestAsync, TimeSpan.FromSeconds(3), limit)))
         {
-            throw new DemoException($"{phone.Options.App} loads no pages behind the freeze.");
+            throw new DemoException($"{phone.Options.App} loads no pages behind the freeze: {string.Join("; ", results.TakeLast(5))}");
+        }
+
+        async Task<CommandResult> RequestAsync(int seconds)
+        {
+            CommandResult page = await phone.RequestLargePageAsync(seconds);
+            results.Enqueue(page.IsSuccess ? "loaded" : page.Errors.Trim());
+            return page;
         }
     }
 }
