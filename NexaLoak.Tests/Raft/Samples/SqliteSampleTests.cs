@@ -73,7 +73,11 @@ public sealed class SqliteSampleTests
         using var cluster = new SqliteCluster("--Raft:Snapshots:Entries=100000", "--Logging:LogLevel:Default=Warning");
         cluster.Start(0);
         cluster.Start(1);
-        await cluster.ReadAsync(0, after: 0);
+
+        // The first start needs all founders. The third then stays down, and misses the whole state.
+        cluster.Start(2);
+        await Task.WhenAll(Enumerable.Range(0, SqliteCluster.Size).Select(node => cluster.ReadAsync(node, after: 0)));
+        cluster.Kill(2);
         await MeasureRestartsAsync(cluster, "empty", nodes: 2, last: 0);
 
         long last = await FillAsync(cluster, lines: (1 << 30) / LargeLine);
