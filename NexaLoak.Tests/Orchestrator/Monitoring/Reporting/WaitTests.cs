@@ -44,8 +44,13 @@ internal sealed class WaitTests
     [TestCase("lost", 40, "n3 has crashed", "n3 has crashed, without a replacement", "nexaloak servers replace")]
     [TestCase("behind", 5, "n1 is catching up with the fleet", null, "'nexaloak doctor' on n1")]
     [TestCase("exited", 1, "The VPN service of n1 has exited", "The VPN service of n1 has exited, and has not restarted", "port in use")]
-    [TestCase("exited", 1, "The VPN service of n1 has exited", "The VPN service of n1 has exited, and has not restarted",
-        "'nexaloak upgrade' with the previous package")]
+    [TestCase(
+        "exited",
+        1,
+        "The VPN service of n1 has exited",
+        "The VPN service of n1 has exited, and has not restarted",
+        "'nexaloak upgrade' with the previous package"
+    )]
     [TestCase("exit node", 5, "The VPN service of n1 is being tested", null, "'nexaloak doctor' on n1")]
     public void A_wait_needs_the_operator_from_its_limit_on(string wait, int minutes, string before, string? after, string remedy)
     {
