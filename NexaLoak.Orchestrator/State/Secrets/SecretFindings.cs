@@ -38,8 +38,12 @@ internal static class SecretFindings
         }
     }
 
+    // A restored server has its key box before it reports its seal key.
     private static bool LacksKey(FleetData fleet, string? server) =>
-        server is not null && fleet.Nodes.TryGetValue(server, out FleetNode? node) && !KeyHolders.CanRead(fleet, node);
+        server is not null
+        && fleet.Nodes.TryGetValue(server, out FleetNode? node)
+        && !KeyHolders.CanRead(fleet, node)
+        && !(node.Profile.SealKey.IsEmpty && fleet.Secrets.Boxes.ContainsKey(server));
 
     private static Message Remedy(FleetData fleet, FleetNode[] holders)
     {

@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Sealing;
@@ -127,6 +128,23 @@ internal sealed class StateKeyControllerTests : IDisposable
         _log.Send(FleetBuilder.Judge(1, NodeHealth.Crashed, ControlState.Reachable));
         await _time.AdvanceUntilAsync(() => _targets.Contains(1UL), "the holder is asked to lead");
         Assert.That(FleetSummary.Of(Fleet, view).Verdict.You, Does.Not.Contain(remedy));
+    }
+
+    [Test]
+    public async Task A_restored_leader_that_has_yet_to_report_its_seal_key_raises_no_finding()
+    {
+        await SetSecretForAsync(1);
+        _log.Send(new Command { DescribeNode = new DescribeNode() });
+        var view = new NodeView
+        {
+            Name = "n1",
+            Leader = "n1",
+            Members = ImmutableSortedDictionary<ulong, string>.Empty,
+            NowUnixMs = FleetBuilder.Time,
+        };
+
+        Assert.That(Fleet.Nodes["n1"].Profile.SealKey, Is.Empty);
+        Assert.That(SecretFindings.Of(Fleet, view), Is.Empty);
     }
 
     private static SealKey NewKey()
