@@ -45,6 +45,8 @@ public sealed class NewFleetTests
         await _page.OpenAsync(link);
         await browser.CallAsync("Browser.setDownloadBehavior", new JsonObject { ["behavior"] = "allow", ["downloadPath"] = files.Path });
         await _page.ShowsAsync("Left to set up");
+        await _page.WaitAsync("document.querySelector('#setup').textContent.includes('No alert reaches anybody')");
+        Assert.That((await _page.ReadAsync("document.body.textContent")).Split("No alert reaches anybody"), Has.Length.EqualTo(2));
         await _page.InspectAsync("new");
         await WriteTheConfigAsync();
         await ImportAsync();

@@ -7,13 +7,14 @@ import type { Child } from "../ui/dom.js";
 import { say } from "../ui/notification.js";
 import { button, card, details, rows } from "../ui/widgets.js";
 
-/** What is unprotected. Dismissed advice stays within reach while there is other advice. */
-export function adviceCard(fleet: Fleet): Child {
-  const list = (dismissed: boolean) => fleet.advice.filter(one => one.dismissed === dismissed).map(({ id, message }): [Child, Child] => [
-    withControls(fleet, message),
-    may("operate") && button(dismissed ? t("Show") : t("Dismiss"), () =>
-      call("PUT /advice/{id}", { id, dismissed: !dismissed }).catch((error: unknown) => say(messageOf(error)))),
-  ]);
+export const dismissButton = ({ id, dismissed }: Fleet["advice"][number]): Child =>
+  may("operate") && button(dismissed ? t("Show") : t("Dismiss"), () =>
+    call("PUT /advice/{id}", { id, dismissed: !dismissed }).catch((error: unknown) => say(messageOf(error))));
+
+/** What is unprotected, apart from the open setup steps. Dismissed advice stays within reach while there is other advice. */
+export function adviceCard(fleet: Fleet, steps: readonly string[]): Child {
+  const list = (dismissed: boolean) => fleet.advice.filter(one => one.dismissed === dismissed && !steps.includes(one.id))
+    .map((one): [Child, Child] => [withControls(fleet, one.message), dismissButton(one)]);
   const [open, hidden] = [list(false), list(true)];
   return open.length > 0 && card("advice", t("Advice"), null, rows(open), hidden.length > 0 && details(t("Dismissed"), rows(hidden)));
 }

@@ -8,7 +8,7 @@ import { card, columns } from "../ui/widgets.js";
 import { adviceCard } from "./advice.js";
 import { announcementsCard } from "./announcements.js";
 import { incidentsCard, operationsCard } from "./incidents.js";
-import { expiryCard, setupCard } from "./setup.js";
+import { expiryCard, openSteps, setupCard } from "./setup.js";
 import { trafficCard } from "./traffic.js";
 
 export const overviewPage = (fleet: Fleet): Child => [
@@ -17,7 +17,7 @@ export const overviewPage = (fleet: Fleet): Child => [
   setupCard(fleet),
   figures(fleet),
   columns(
-    [card("servers", t("Servers"), null, serverTable(fleet)), adviceCard(fleet), trafficCard(fleet.traffic)],
+    [card("servers", t("Servers"), null, serverTable(fleet)), adviceCard(fleet, openSteps(fleet)), trafficCard(fleet.traffic)],
     [operationsCard(fleet), incidentsCard(fleet), announcementsCard(fleet)]),
 ];
 

@@ -1,3 +1,4 @@
+import { withControls } from "../advice/controls.js";
 import type { Fleet } from "../api/live.js";
 import { load } from "../api/resources.js";
 import type { Setup } from "../api/schema.js";
@@ -15,12 +16,14 @@ import { withIcon } from "../ui/icons.js";
 import { button, card, note, rows } from "../ui/widgets.js";
 import { addUser } from "../users/sale.js";
 import { applyPreset } from "../vpn/config.js";
+import { dismissButton } from "./advice.js";
 
 type Step = [title: string, start: () => unknown, remark?: string];
+type StepId = Setup["steps"][number]["id"];
 
 const expiryWarningSeconds = 7 * 86400;
 
-const steps: Record<Setup["steps"][number]["id"], Step> = {
+const steps: Record<StepId, Step> = {
   certificate: [t("Get a certificate"), issueCertificate],
   vpn: [t("Choose a VPN preset"), applyPreset],
   user: [t("Add the first user"), addUser],
@@ -33,19 +36,24 @@ const steps: Record<Setup["steps"][number]["id"], Step> = {
   backup: [t("Turn on backups"), createBackupKey],
 };
 
-/** What a new fleet has left to set up. */
-export function setupCard({ advice }: Fleet): Child {
+export function openSteps({ advice }: Fleet): StepId[] {
   const declined = advice.filter(one => one.dismissed).map(({ id }) => id === "second-address" ? "voters" : id);
   const all = may("admin") ? load("GET /setup", {}).value?.steps ?? [] : [];
-  const open = all.filter(step => !step.done && !declined.includes(step.id)).map(({ id }) => steps[id]);
+  return all.filter(step => !step.done && !declined.includes(step.id)).map(({ id }) => id);
+}
+
+/** What a new fleet has left to set up. A step includes the advice that asks for it. */
+export function setupCard(fleet: Fleet): Child {
+  const row = ([title, start, remark]: Step, advice?: Fleet["advice"][number]): [Child, Child] => [
+    withIcon("circle", "quiet", title, advice && note(withControls(fleet, advice.message)), remark && note(remark)),
+    [button(t("Set up…"), start, { "aria-label": `${t("Set up…")} ${title}` }), advice && dismissButton(advice)],
+  ];
+  const open = openSteps(fleet).map(id => row(steps[id], fleet.advice.find(one => one.id === id)));
   const entrances = loadEntrances();
   if (entrances && !hasWayBack(entrances)) {
-    open.unshift([t("Keep a way to log in again"), () => createToken(entrances.tokens, { isForOwner: true })]);
+    open.unshift(row([t("Keep a way to log in again"), () => createToken(entrances.tokens, { isForOwner: true })]));
   }
-  return open.length > 0 && card("setup", t("Left to set up"), null, rows(open.map(([title, start, remark]) => [
-    withIcon("circle", "quiet", title, remark && note(remark)),
-    button(t("Set up…"), start, { "aria-label": `${t("Set up…")} ${title}` }),
-  ])));
+  return open.length > 0 && card("setup", t("Left to set up"), null, rows(open));
 }
 
 /** Asks for a new login before the last one expires. */
