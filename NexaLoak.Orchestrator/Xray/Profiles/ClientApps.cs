@@ -43,7 +43,10 @@ internal static class ClientApps
                 (new(1, 9, 17), XrayVersions.Xhttp),
             ],
             Downloads = GitHub("2dust/v2rayNG", Android),
-            Import = (url, title) => $"v2rayng://install-config?url={EscapeDataString(url)}#{title}",
+
+            // The app decodes both parts twice, and the second time it reads a plus in the URL as a space.
+            Import = (url, title) =>
+                $"v2rayng://install-config?url={EscapeDataString(url.Replace("%", "%25").Replace("+", "%2B"))}#{EscapeDataString(title)}",
             UpdateAdvice = UpdateAdvice.BySwitch,
         },
         new("v2rayN", ClientCore.Xray, SubscriptionForm.Xray, "v2rayN")

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
@@ -82,12 +83,24 @@ internal sealed partial class ClientAppTests
         Assert.That(PageFor(Phone, Tls with { Network = "quic" }), Does.Contain("No known app").And.Not.Contain("Install the app"));
     }
 
+    // The app decodes the address twice. It appends the decoded fragment, and parses the result as a strict URI.
+    [TestCase("https://x.test/t", "VPN #1")]
+    [TestCase("https://x.test/a+b%25c", "100% \"fast\" + فیلتر")]
+    public void The_button_of_v2rayNG_survives_its_decoding(string url, string title)
+    {
+        string[] parts = ClientApps.Find("v2rayNG/2.3.5")!.Import!(url, Uri.EscapeDataString(title)).Split("url=")[1].Split('#');
+
+        Assert.That(WebUtility.UrlDecode(Uri.UnescapeDataString(parts[0])), Is.EqualTo(url));
+        Assert.That(Uri.UnescapeDataString(parts[1]), Is.EqualTo(Uri.EscapeDataString(title)));
+    }
+
     [Test]
     public void The_page_says_how_to_add_and_update_a_subscription()
     {
         Assert.That(
             PageFor(Android, Reality),
-            Does.Contain("v2rayng://install-config?url=https%3A%2F%2Fx.test%2Ft#A%26B").And.Match("2dust/v2rayNG.*Enable automatic update")
+            Does.Contain("v2rayng://install-config?url=https%3A%2F%2Fx.test%2Ft#A%2526B")
+                .And.Match("2dust/v2rayNG.*Enable automatic update")
         );
         Assert.That(
             PageFor(Windows, Reality),
