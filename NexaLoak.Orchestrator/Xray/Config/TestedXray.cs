@@ -18,12 +18,19 @@ internal static class TestedXray
         );
 
     /// <summary>The warning for an engine such as "Xray 26.9.8"; <c>null</c> unless it is a newer release of Xray.</summary>
-    public static string? WarningFor(string name) =>
+    /// <param name="name">The engine.</param>
+    /// <param name="available">The engines that need no download.</param>
+    public static string? WarningFor(string name, params IEnumerable<string> available) =>
         EngineBuild.ReleaseOf(name) is var release
         && EngineKinds.In(release) is EngineKind.Xray
         && ServerEngine.Of(EngineKind.Xray, release).Version > Version
             ? $"Warning: {release} is newer than the tested {Version}, and may refuse some apps: since 26.9.8, REALITY requires a "
                 + "post-quantum key share. sing-box and Shadowrocket may lack it. Clash sends it only with the fingerprint chrome, "
-                + $"and Xray only with chrome, firefox or safari. To go back, run 'nexaloak vpn engine install {Version}'."
+                + $"and Xray only with chrome, firefox or safari. To go back, run 'nexaloak vpn engine {WayBack(available)}'."
             : null;
+
+    private static string WayBack(IEnumerable<string> available) =>
+        available.FirstOrDefault(name => EngineBuild.ReleaseOf(name) == $"{EngineKind.Xray} {Version}") is { } tested
+            ? $"use {tested.Split(' ')[^1]}"
+            : $"install {Version}";
 }

@@ -42,7 +42,7 @@ internal static class VpnV1
             new V1Route<EngineFileRequest, EngineResponse>(EngineOperations.InstallFile, "POST /engine/file", Describe),
             new V1Route<EngineReleaseRequest, EngineResponse>(EngineOperations.InstallRelease, "POST /engine/release", Describe)
             {
-                DryRunText = (engine, _) => $"The request is valid. Nothing was downloaded or changed.{ImpactText.Describe(engine.Impact)}",
+                DryRunText = (engine, _) => EngineText.DescribeDryRun(engine) + ImpactText.Describe(engine.Impact),
             },
             new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Get, "GET /vpn/rollout", (rollout, _) =>
                 VpnRolloutText.Describe(rollout)

@@ -26,6 +26,10 @@ internal sealed class EngineDistributionTests
         site.Publish("v4.34.0", EngineArchive.OwnArchitecture == "amd64" ? "v2ray-linux-64.zip" : "v2ray-linux-arm64-v8a.zip", zip);
         await using GrowingFleet fleet = await GrowingFleet.StartAsync();
         Assert.That(
+            await fleet.CommandAsync(1, "vpn", "engine", "install", "26.10.1", "--from", site.Url, "--dry-run"),
+            Does.Contain("Nothing was downloaded").And.Contain("Xray 26.10.1 is newer than the tested")
+        );
+        Assert.That(
             await fleet.CommandAsync(1, "vpn", "engine", "install", "--engine", "v2ray", "--from", site.Url),
             Is.EqualTo("The fleet's engine is now V2Ray 4.34.0.")
         );

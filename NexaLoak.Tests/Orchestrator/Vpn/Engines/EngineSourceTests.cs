@@ -92,6 +92,15 @@ public sealed class EngineSourceTests
         Assert.That(texts.Select(text => text.Contains("post-quantum") && text.Contains("Shadowrocket")), Has.All.EqualTo(isNewer));
     }
 
+    [TestCase("Xray 26.7.28", "use 26.7.28")]
+    [TestCase("Xray 26.7.28.1", "use 26.7.28.1")]
+    [TestCase("Xray 26.5.3", "install 26.7.28")]
+    public void The_way_back_from_a_newer_Xray_needs_no_download_if_the_fleet_has_the_file(string held, string command) =>
+        Assert.That(
+            EngineText.Describe(new EngineResponse("Xray 26.10.1", null, [], null, null, [new(held, "amd64", "", 1)], [], [])),
+            Does.EndWith($"To go back, run 'nexaloak vpn engine {command}'.")
+        );
+
     [TestCase("http://mirror.example/releases")]
     [TestCase("https://user:secret@mirror.example/releases")]
     [TestCase("/srv/releases")]

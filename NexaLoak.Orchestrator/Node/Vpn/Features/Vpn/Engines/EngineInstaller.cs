@@ -44,7 +44,7 @@ internal sealed class EngineInstaller(
     public async Task<AccessImpact?> InstallReleaseAsync(EngineReleaseRequest request, CancellationToken cancellationToken)
     {
         EngineKind kind = KindOf(request.Engine);
-        string? name = request.Version == EngineRelease.Latest ? null : NameOf(kind, request.Version);
+        string? name = NameIn(request);
         using var release = new EngineRelease(kind, request.BaseUrl);
         return FleetRequests.IsDryRun
             ? check.Require(requests.Fleet, name ?? kind.ToString(), request.Force)
@@ -54,6 +54,10 @@ internal sealed class EngineInstaller(
                 cancellationToken
             );
     }
+
+    /// <summary>The requested engine; <c>null</c> for the latest, which only a download identifies.</summary>
+    public static string? NameIn(EngineReleaseRequest request) =>
+        request.Version == EngineRelease.Latest ? null : NameOf(KindOf(request.Engine), request.Version);
 
     private static EngineKind KindOf(string? engine) => engine == "v2ray" ? EngineKind.V2Ray : EngineKind.Xray;
 

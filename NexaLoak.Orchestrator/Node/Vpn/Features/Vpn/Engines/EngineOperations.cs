@@ -66,7 +66,8 @@ internal static class EngineOperations
             }
 
             AccessImpact? impact = await context.Get<EngineInstaller>().InstallReleaseAsync(request, context.Cancellation);
-            return ToResponse(context.Fleet) with { Impact = impact };
+            EngineResponse engine = ToResponse(context.Fleet) with { Impact = impact };
+            return context.IsDryRun && EngineInstaller.NameIn(request) is { } name ? engine with { Requested = name } : engine;
         }
     )
     {

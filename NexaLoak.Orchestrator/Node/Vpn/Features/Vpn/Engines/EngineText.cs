@@ -26,6 +26,10 @@ internal static class EngineText
                 )
         );
 
+    /// <summary>The result of a dry run that has downloaded nothing.</summary>
+    public static string DescribeDryRun(EngineResponse engine) =>
+        string.Join('\n', Warnings(engine).Prepend("The request is valid. Nothing was downloaded or changed."));
+
     /// <summary>A line for the version in use, and one for each other version.</summary>
     public static string Describe(EngineResponse engine)
     {
@@ -64,5 +68,10 @@ internal static class EngineText
         engine
             .Missing.Select(one => $"{one.Server} lacks {one.Name}. {Words.Sentence(one.Error)}")
             .Concat(engine.AwaitedArchitectures.Select(architecture => $"The rollout waits for a file for {architecture}."))
-            .Concat(TestedXray.WarningFor(engine.Requested ?? engine.Name ?? "") is { } warning ? [warning] : []);
+            .Concat(Warnings(engine));
+
+    private static IEnumerable<string> Warnings(EngineResponse engine) =>
+        TestedXray.WarningFor(engine.Requested ?? engine.Name ?? "", engine.Files.Select(file => file.Name)) is { } warning
+            ? [warning]
+            : [];
 }
