@@ -254,7 +254,8 @@ internal static class UpCommand
         UpPlan plan = await new PreflightCheck(connections, progress).RunAsync(request, cancellationToken);
         if (arguments.GetValue(DryRun))
         {
-            progress.Line("All checks passed, and nothing was changed. Without --dry-run, the command would:");
+            string verdict = plan.Panel is { Content.Review.Losses.Count: > 0 } ? "The checks report losses" : "All checks passed";
+            progress.Line($"{verdict}, and nothing was changed. Without --dry-run, the command would:");
             progress.Line(string.Join('\n', plan.Describe().Select(change => $"  - {change}")));
             return 0;
         }

@@ -50,7 +50,7 @@ internal sealed partial record PanelAnswer(SubscriptionForm Form, string[] Links
                 string status = $"It answers with HTTP {(int)response.StatusCode}.";
                 throw response.StatusCode < HttpStatusCode.InternalServerError
                     ? new SubscriptionRefusedException(status)
-                    : new InvalidDataException(status);
+                    : new InvalidDataException(status, new HttpRequestException(status, inner: null, response.StatusCode));
             }
 
             return Read(
@@ -70,6 +70,12 @@ internal sealed partial record PanelAnswer(SubscriptionForm Form, string[] Links
             is SubscriptionRefusedException
                 or InvalidDataException
                 or HttpRequestException { InnerException: not (SocketException or OperatorException) };
+
+    /// <summary>Whether another user agent may get an answer. A server that fails or hangs does so for all.</summary>
+    public static bool MayConcernOneAgent(Exception error) =>
+        MayConcernOneUrl(error)
+        && error is not SubscriptionRefusedException { NeedsHardwareId: true }
+        && error.InnerException is not (TaskCanceledException or HttpRequestException { StatusCode: not null });
 
     private static PanelAnswer Read(string body, Dictionary<string, string> headers)
     {

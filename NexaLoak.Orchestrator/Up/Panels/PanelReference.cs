@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -57,7 +56,7 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
             foreach ((string path, _) in listener.FixedPaths)
             {
                 string prefix = (listener with { Path = path }).Prefix(domain);
-                profiles.Add(await TryFetchAsync(http, prefix, customers, SubscriptionQuery.OwnAgent, cancellationToken));
+                profiles.Add(await TryFetchAsync(http, prefix, customers, sampler.Agent, cancellationToken));
             }
 
             ProfileTuning.Report([.. profiles.Select(answer => answer?.Tuning ?? default)], samples, snapshot.Setup);
@@ -110,7 +109,7 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
             }
             catch (Exception error) when (PanelAnswer.MayConcernOneUrl(error))
             {
-                if (error is HttpRequestException && ++unanswered == CustomersPerFormat)
+                if (error.InnerException is TaskCanceledException && ++unanswered == CustomersPerFormat)
                 {
                     throw;
                 }

@@ -17,6 +17,7 @@ internal sealed class PanelSampler
     private const int MaxSamples = 40;
     private const int MaxAskedPerKind = 50;
     private const int MaxTimeoutsInARow = 3;
+    private const int MaxAgentSearches = 3;
 
     private readonly PanelSnapshot _snapshot;
     private readonly long _nowUnixMs;
@@ -26,6 +27,7 @@ internal sealed class PanelSampler
     private readonly Queue<PanelUser>[] _kinds;
     private readonly SampleFailures _failures = new();
     private int _timeoutsInARow;
+    private int _agentSearchesLeft = MaxAgentSearches;
 
     public PanelSampler(PanelSnapshot snapshot, long nowUnixMs)
     {
@@ -47,6 +49,9 @@ internal sealed class PanelSampler
 
     /// <summary>The tags of the inbounds whose links are unknown, because the panel has refused their customers.</summary>
     public string[] UnknownInbounds { get; private set; } = [];
+
+    /// <summary>The user agent to which the panel gives links. Some panels refuse all but certain apps.</summary>
+    public string Agent { get; private set; } = SubscriptionQuery.OwnAgent;
 
     /// <summary>Asks the panel once, and reports its refusals in the setup.</summary>
     /// <param name="http">A client for the panel's listener.</param>
@@ -115,15 +120,9 @@ internal sealed class PanelSampler
 
         try
         {
-            PanelAnswer answer = await PanelAnswer.FetchAsync(http, url, SubscriptionQuery.OwnAgent, cancellationToken);
-            _timeoutsInARow = 0;
-            if (answer.Form is not SubscriptionForm.Links)
-            {
-                throw new InvalidDataException("It gives an unknown app a profile instead of links.");
-            }
-
-            var sample = new PanelSample(url, _snapshot.SharingUrlWith(user), answer);
-            return sample.HasOwnLink ? sample : throw new SubscriptionRefusedException("Its answer has none of the customer's links.");
+            PanelSample sample = await AskAsync(http, url, user, Agent, cancellationToken);
+            (_timeoutsInARow, _agentSearchesLeft) = (0, 0);
+            return sample;
         }
         catch (Exception error) when (PanelAnswer.MayConcernOneUrl(error))
         {
@@ -133,8 +132,56 @@ internal sealed class PanelSampler
                 throw;
             }
 
+            if (
+                PanelAnswer.MayConcernOneAgent(error)
+                && !user.HasHardwareLimit
+                && _agentSearchesLeft-- > 0
+                && await TryAppsAsync(http, url, user, cancellationToken) is { } sample
+            )
+            {
+                return sample;
+            }
+
             _failures.Add(user, url, error);
             return null;
         }
+    }
+
+    private async Task<PanelSample?> TryAppsAsync(HttpClient http, string url, PanelUser user, CancellationToken cancellationToken)
+    {
+        foreach (string agent in AppAgents.All)
+        {
+            try
+            {
+                PanelSample sample = await AskAsync(http, url, user, agent, cancellationToken);
+                (Agent, _agentSearchesLeft) = (agent, 0);
+                _snapshot.Setup.Notes.Add(
+                    $"The panel has given links to {ClientApps.Find(agent)!.Name}, but not to an unknown app. The fleet answers any app."
+                );
+                return sample;
+            }
+            catch (Exception error) when (PanelAnswer.MayConcernOneUrl(error))
+            {
+                // The caller reports the first refusal.
+                if (!PanelAnswer.MayConcernOneAgent(error))
+                {
+                    break;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private async Task<PanelSample> AskAsync(HttpClient http, string url, PanelUser user, string agent, CancellationToken cancellationToken)
+    {
+        PanelAnswer answer = await PanelAnswer.FetchAsync(http, url, agent, cancellationToken);
+        if (answer.Form is not SubscriptionForm.Links)
+        {
+            throw new InvalidDataException("It gives an unknown app a profile instead of links.");
+        }
+
+        var sample = new PanelSample(url, _snapshot.SharingUrlWith(user), answer);
+        return sample.HasOwnLink ? sample : throw new SubscriptionRefusedException("Its answer has none of the customer's links.");
     }
 }

@@ -38,10 +38,11 @@ internal sealed class SampleFailures
             string unknown = hasSamples ? "Their hosts and fingerprints" : "Its hosts, fingerprints, formats and headers";
             string remedy = example.NeedsHardwareId
                 ? "lift the hardware limit of one such customer in the panel"
-                : "make the subscription URL of one such customer work";
+                : "make the subscription URL of one such customer give a list of links";
+            string later = example.NeedsHardwareId ? " After the takeover, set it again with 'nexaloak users edit NAME --devices N'." : "";
             setup.Losses.Add(
                 $"The panel shows no customer's {what}, because {example.Cause}. {unknown} are therefore unknown, and updated links may "
-                    + $"fail. To avoid that, {remedy}, for example of {example.User.Record.Name}."
+                    + $"fail. To avoid that, {remedy}, for example of {example.User.Record.Name}.{later}"
             );
         }
     }

@@ -61,7 +61,7 @@ internal sealed class PanelRefusalTests
 
         (_, _, PanelReview review) = await panel.ReadAsync();
 
-        Assert.That(review.Losses, Has.One.Items.And.One.Contains("links to in-8443-tcp").And.One.EndsWith("for example of anna."));
+        Assert.That(review.Losses, Has.One.Items.And.One.Contains("links to in-8443-tcp").And.One.Contains("of anna. After the takeover"));
     }
 
     [Test]
@@ -95,12 +95,34 @@ internal sealed class PanelRefusalTests
     public async Task The_refusal_of_the_only_subscription_is_a_loss(string refusal)
     {
         using var panel = new SamplePanel(PanelSearch.Xui, $"{Customers(3)} UPDATE clients SET sub_id = '{AnnasToken}';");
-        panel.Subscriptions.Override = (_, _) => Refuse(refusal);
+        List<string> agents = [];
+        panel.Subscriptions.Override = (_, agent) =>
+        {
+            agents.Add(agent);
+            return Refuse(refusal);
+        };
 
         (_, _, PanelReview review) = await panel.ReadAsync();
 
         Assert.That(review.Losses, Has.One.StartsWith("The panel shows no customer's links"));
-        Assert.That(panel.Subscriptions.Asked, Has.Count.EqualTo(1));
+        Assert.That(agents, refusal is "500" or "503" or "timeout" ? Has.Count.EqualTo(1) : Is.Unique);
+    }
+
+    [Test]
+    public async Task A_panel_that_admits_only_some_apps_is_read_as_one_of_them(
+        [Values(PanelSearch.Xui, PanelSearch.Marzban)] string kind,
+        [Values("302", "403", "empty", "page", "profile", "placeholder", "reset")] string refusal
+    )
+    {
+        using var panel = new SamplePanel(kind);
+        panel.Subscriptions.Headers["Profile-Title"] = "Shop";
+        panel.Subscriptions.Override = (_, agent) => agent.StartsWith("Streisand", StringComparison.Ordinal) ? null : Refuse(refusal);
+
+        (_, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(review.Losses, Is.Empty);
+        Assert.That(review.Notes, Has.One.StartsWith("The panel has given links to Streisand").And.None.Contains("not compared"));
+        Assert.That((conversion.Branding.Title, FormatOf("Streisand", conversion)), Is.EqualTo(("Shop", "links")));
     }
 
     [Test]
