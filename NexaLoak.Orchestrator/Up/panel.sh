@@ -30,6 +30,18 @@ print_environment() {
     echo "PWD=$(unit_property WorkingDirectory)"
 }
 
+# ask_version PREFIX: prints what the first program with that prefix says of its version, or nothing if it cannot be run.
+# It runs with the panel's rights, because the panel can replace it.
+ask_version() {
+    local user as_panel=(docker exec "$name")
+    if [ "$manager" != docker ]; then
+        user="$(unit_property User)"
+        as_panel=(runuser -u "${user:-root}" --)
+    fi
+    # shellcheck disable=SC2016 # The inner shell expands them.
+    timeout 20 "${as_panel[@]}" sh -c 'set -- "$0"*; exec "$1" version' "$1" </dev/null || true
+}
+
 # copy PATH TARGET: leaves an empty file if there is none.
 copy() {
     : >"$2"

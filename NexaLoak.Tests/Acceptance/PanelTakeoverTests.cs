@@ -23,7 +23,10 @@ public sealed class PanelTakeoverTests
         await using World world = await World.StartAsync();
         using PanelServer panel = await PanelServer.InstallAsync(world, kind);
         string files = await panel.Server.RunAsync(HashFiles);
-        Assert.That(await world.FollowAsync(PanelServer.Page, "dry-run"), Does.Contain("keeps: 3 of 3 users").And.Not.Contain("loses:"));
+        Assert.That(
+            await world.FollowAsync(PanelServer.Page, "dry-run"),
+            Does.Contain("keeps: 3 of 3 users").And.Not.Contain("loses:").And.Not.Contain("minClientVer")
+        );
         ProgramResult unasked = await panel.Workstation.TryAsync(
             PanelServer.Command.Replace("--replace-panel", "", StringComparison.Ordinal)
         );

@@ -38,7 +38,11 @@ internal static class MarzbanSetup
 
     public static PanelSetup Read(PanelDatabase database, PanelWorkspace panel, JsonObject config)
     {
-        var setup = new PanelSetup(config, panel.Variable("XRAY_ASSETS_PATH", "/usr/local/share/xray"));
+        var setup = new PanelSetup(
+            config,
+            panel.Variable("XRAY_ASSETS_PATH", "/usr/local/share/xray"),
+            panel.Variable("XRAY_EXECUTABLE_PATH", "/usr/local/bin/xray")
+        );
         setup.UserInbounds.AddRange(UserInbounds(config, panel));
         foreach (JsonElement user in database.Query("SELECT id, username FROM users"))
         {

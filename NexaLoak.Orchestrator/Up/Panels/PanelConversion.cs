@@ -50,11 +50,12 @@ internal sealed record PanelConversion(string Config, string? FleetKey, string[]
 
         long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
         PanelReference? reference = await PanelReference.FetchAsync(snapshot, network, request.Domain, now, cancellationToken);
+        Version? xray = await panel.ReadXrayVersionAsync(setup.XrayPrefix, cancellationToken);
         (PanelHost[] hosts, UpdateBrandingRequest branding) = ([], new());
         var certificates = new PanelCertificates(setup, panel, request.Domain, obstacles);
         try
         {
-            ServerSettings.Adapt(setup, snapshot.Users.Select(user => user.Record.Name));
+            ServerSettings.Adapt(setup, snapshot.Users.Select(user => user.Record.Name), xray);
             if (reference is not null)
             {
                 var paths = new PanelPaths(setup, request.Domain);

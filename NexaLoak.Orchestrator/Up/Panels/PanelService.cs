@@ -30,6 +30,9 @@ internal sealed record PanelService(ServerConnection Server, string Description)
     public Task<string> ReadEnvironmentAsync(CancellationToken cancellationToken) =>
         Server.RunAsync($"read the settings of {Kind}", Script("print_environment"), input: null, cancellationToken);
 
+    public Task<string> AskVersionAsync(string prefix, CancellationToken cancellationToken) =>
+        Server.RunAsync($"ask the Xray of {Kind} for its version", Script("ask_version", prefix), input: null, cancellationToken);
+
     public async Task CopyAsync(string path, string target, CancellationToken cancellationToken)
     {
         await using PipedProcess sender = await Server.StartAsync(

@@ -8,7 +8,8 @@ namespace NexaLoak.Orchestrator.Up.Panels;
 /// <summary>How a panel serves its users, in the same form for each panel. The takeover changes it into a VPN config.</summary>
 /// <param name="Config">The engine's config, without the panel's users.</param>
 /// <param name="AssetFolder">Where the geo files are.</param>
-internal sealed record PanelSetup(JsonObject Config, string AssetFolder)
+/// <param name="XrayPrefix">The start of the path of the panel's Xray.</param>
+internal sealed record PanelSetup(JsonObject Config, string AssetFolder, string XrayPrefix)
 {
     /// <summary>The inbounds to which the panel adds its users, and on which the fleet can serve them.</summary>
     public List<Inbound> UserInbounds { get; } = [];

@@ -31,12 +31,22 @@ internal sealed partial class PanelWorkspace(IPanelFiles files, string directory
     public Task<string?> LocateAsync(string path, CancellationToken cancellationToken) =>
         files.LocateAsync(Path.GetFullPath(Path.Combine("/", Variable("PWD", "/"), path)), cancellationToken);
 
+    /// <summary>The version of the Xray whose path has this prefix; <c>null</c> if it does not tell.</summary>
+    public async Task<Version?> ReadXrayVersionAsync(string prefix, CancellationToken cancellationToken)
+    {
+        string output = await files.AskVersionAsync(Path.Combine(Variable("PWD", "/"), prefix), cancellationToken);
+        return Version.TryParse(XrayBanner().Match(output).Groups["version"].Value, out Version? version) ? version : null;
+    }
+
     /// <summary>The text of a file of the panel; empty if it is missing.</summary>
     public async Task<string> ReadAsync(string path, CancellationToken cancellationToken) =>
         await CopyAsync(path, "text", cancellationToken) is { } copy ? await File.ReadAllTextAsync(copy, cancellationToken) : "";
 
     [GeneratedRegex("""(?m)^[ \t]*(?:export +)?(?<key>\w+)[ \t]*=[ \t]*(?:"(?<value>[^"]*)"|'(?<value>[^']*)'|(?<value>.*?)(?: #.*)?$)""")]
     private static partial Regex Assignment();
+
+    [GeneratedRegex(@"(?m)^Xray (?<version>\d+\.\d+\.\d+)")]
+    private static partial Regex XrayBanner();
 
     // Within one text, the last assignment counts.
     private void AddVariables(string text)

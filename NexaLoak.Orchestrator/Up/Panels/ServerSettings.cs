@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Xray.Config;
+using NexaLoak.Orchestrator.Xray.Links;
 using NexaLoak.Orchestrator.Xray.Server;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -12,12 +13,13 @@ internal static partial class ServerSettings
 
     /// <param name="setup">The panel's setup, which is changed in place.</param>
     /// <param name="users">The names of its users.</param>
-    public static void Adapt(PanelSetup setup, IEnumerable<string> users)
+    /// <param name="xray">The version of its Xray; <c>null</c> if it is unknown.</param>
+    public static void Adapt(PanelSetup setup, IEnumerable<string> users, Version? xray)
     {
         RemovePanelApi(setup.Config);
         foreach (Inbound inbound in setup.Inbounds)
         {
-            AdaptInbound(setup, inbound);
+            AdaptInbound(setup, inbound, xray);
         }
 
         foreach (JsonObject outbound in setup.Config.Items("outbounds").OfType<JsonObject>())
@@ -70,7 +72,7 @@ internal static partial class ServerSettings
         }
     }
 
-    private static void AdaptInbound(PanelSetup setup, Inbound inbound)
+    private static void AdaptInbound(PanelSetup setup, Inbound inbound, Version? xray)
     {
         // An inbound that authenticates nobody may rely on its address.
         if (setup.UserInbounds.Contains(inbound) && !inbound.Listener.IsLocal)
@@ -78,10 +80,18 @@ internal static partial class ServerSettings
             inbound.Json.Remove("listen");
         }
 
-        // By default the fleet's Xray refuses older apps, sing-box and Clash, which the panel's may have served.
-        if (inbound.Reality is { } reality && string.IsNullOrEmpty(reality.Text("minClientVer")))
+        // By default the fleet's Xray refuses older apps, sing-box and Clash, which an older Xray has served.
+        if (
+            (xray is null || xray < XrayVersions.RefusingOldReality)
+            && inbound.Reality is { } reality
+            && string.IsNullOrEmpty(reality.Text("minClientVer"))
+        )
         {
             reality["minClientVer"] = "1.0.0";
+            setup.Notes.Add(
+                "REALITY admits sing-box, Clash and older apps, as Xray did before 26.7.11. Xray's authors warn that this makes blocking "
+                    + "more likely. If no customer uses such an app, remove minClientVer from the VPN config after the takeover."
+            );
         }
 
         if (

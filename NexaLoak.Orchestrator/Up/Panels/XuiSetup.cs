@@ -32,7 +32,8 @@ internal static class XuiSetup
     public static PanelSetup Read(PanelDatabase database, PanelWorkspace panel, ServerFacts server)
     {
         JsonObject config = PanelLinks.ParseObject(Setting("xrayTemplateConfig", DefaultTemplate));
-        var setup = new PanelSetup(config, panel.Variable("XUI_BIN_FOLDER", "bin"));
+        string programs = panel.Variable("XUI_BIN_FOLDER", "bin");
+        var setup = new PanelSetup(config, programs, $"{programs}/xray-linux-");
         config.Part("routing").Items("rules").RemoveAll(rule => $"{rule?["enabled"]}" == "false");
         foreach (JsonElement row in database.Rows("inbounds").Where(row => row.Flag("enable") != false))
         {

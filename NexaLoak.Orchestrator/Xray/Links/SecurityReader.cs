@@ -7,7 +7,6 @@ namespace NexaLoak.Orchestrator.Xray.Links;
 /// <summary>Reads an inbound's TLS or REALITY settings as a client needs them. Pure functions.</summary>
 internal static class SecurityReader
 {
-    private static readonly Version FirstWithDefaultMinimum = new(26, 7, 11);
     private static readonly Version DefaultMinimum = new(26, 3, 27);
 
     /// <summary>Adds the security of the inbound that does the handshake to an entry that has its transport.</summary>
@@ -28,7 +27,7 @@ internal static class SecurityReader
                 ShortId = settings.List("shortIds") is [var id, ..] ? id : "",
                 PublicKey = ClientServer.PublicKeyOf(settings.Text("privateKey") ?? ""),
                 MinClientVersion = VersionOf(settings.Text("minClientVer"))
-                    ?? (engine.Version >= FirstWithDefaultMinimum ? DefaultMinimum : null),
+                    ?? (engine.Version >= XrayVersions.RefusingOldReality ? DefaultMinimum : null),
                 MaxClientVersion = VersionOf(settings.Text("maxClientVer")),
             },
             var other => throw new NotSupportedException($"the security '{other}' is not supported. Use tls or reality"),

@@ -18,6 +18,9 @@ internal static class XrayVersions
     /// <summary>REALITY admits it by default. It can use every entry that the latest version can.</summary>
     public static Version CurrentReality { get; } = new(26, 3, 27);
 
+    /// <summary>From this version, a server refuses clients before <see cref="CurrentReality"/> by default.</summary>
+    public static Version RefusingOldReality { get; } = new(26, 7, 11);
+
     /// <summary>The version that an entry needs. A pure function.</summary>
     public static Version NeededFor(ClientServer server)
     {

@@ -25,6 +25,21 @@ public sealed class PanelConversionTests
           "tlsSettings": { "alpn": ["h3"], "certificates": [{ "certificateFile": "/fullchain.pem", "keyFile": "/privkey.pem" }] } }
         """;
 
+    [TestCase(PanelSearch.Xui, "Xray 26.6.27 (Xray, Penetrates Everything.)", true)]
+    [TestCase(PanelSearch.Xui, "Xray 26.7.11 (Xray, Penetrates Everything.)", false)]
+    [TestCase(PanelSearch.Marzban, "Welcome\nXray 26.10.1 (Xray, Penetrates Everything.)", false)]
+    [TestCase(PanelSearch.Marzban, "", true)]
+    public async Task REALITY_admits_older_apps_with_a_note_unless_the_panel_has_refused_them(string kind, string banner, bool admits)
+    {
+        using var panel = new SamplePanel(kind) { XrayBanner = banner };
+
+        (_, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(conversion.Config.Contains("\"1.0.0\"", StringComparison.Ordinal), Is.EqualTo(admits));
+        Assert.That(review.Notes, Has.Exactly(admits ? 1 : 0).Contains("blocking more likely"));
+        Assert.That(review.Losses, Is.Empty);
+    }
+
     [TestCase(PanelSearch.Xui, ":2096/sub/k3v9x2m7q1w8e5rt")]
     [TestCase(PanelSearch.Marzban, ":8000/sub/")]
     public async Task A_usual_panel_loses_nothing_and_each_kind_of_link_is_tested(string kind, string url)

@@ -40,6 +40,11 @@ internal sealed class SamplePanel : IPanelFiles, IDisposable
     /// <summary>Whether only its container has them.</summary>
     public bool IsContained { get; init; }
 
+    /// <summary>What its Xray says of its version.</summary>
+    public string XrayBanner { get; init; } = "Xray 25.12.8 (Xray, Penetrates Everything.)";
+
+    public Task<string> AskVersionAsync(string prefix, CancellationToken cancellationToken) => Task.FromResult(XrayBanner);
+
     public Task<string> ReadEnvironmentAsync(CancellationToken cancellationToken) => Task.FromResult("PWD=/panel");
 
     public async Task CopyAsync(string path, string target, CancellationToken cancellationToken)
