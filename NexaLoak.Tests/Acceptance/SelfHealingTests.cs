@@ -141,7 +141,7 @@ public sealed class SelfHealingTests
     private static async Task FollowAlertAsync(Server voter, Server workstation)
     {
         string command = await voter.WaitAsync(
-            "nexaloak status --json | jq -r '.verdict.you, .advice[].message' | grep -o \"nexaloak servers admit hetzner[^']*\""
+            "nexaloak status --json | jq -r '.verdict.you, .advice[].message.text' | grep -o \"nexaloak servers admit hetzner[^']*\""
         );
         await workstation.RunAsync($"cd fleet; {command}");
     }
