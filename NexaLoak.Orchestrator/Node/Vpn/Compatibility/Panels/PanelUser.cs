@@ -121,13 +121,14 @@ internal sealed class PanelUser
         Record.Groups = string.Join(',', groups);
     }
 
-    /// <summary>Uses a limit on hardware IDs as the device limit, unless there is one on addresses.</summary>
+    /// <summary>Uses a limit on hardware IDs as the device limit, unless the one on addresses is higher.</summary>
     public void SetHardwareLimit(uint devices)
     {
         if (devices > 0)
         {
             HasHardwareLimit = true;
-            Record.Devices = Record.Devices > 0 ? Record.Devices : devices;
+            Lose(Record.Devices > 0 && Record.Devices != devices, "the lower of the limits on IP addresses and on hardware IDs");
+            Record.Devices = Math.Max(Record.Devices, devices);
             Notes.Add("hardware IDs are not imported: devices register again if 'nexaloak users devices mode' is count");
         }
     }
