@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Xray.Profiles;
 
 namespace NexaLoak.Orchestrator.Up.Panels;
@@ -12,6 +13,9 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
 
     /// <summary>The tags of the inbounds whose links are unknown, which the setup reports as a loss.</summary>
     public string[] UnknownInbounds { get; private init; } = [];
+
+    /// <summary>Whether the panel gives links only to certain apps, and so not to the fleet's test client.</summary>
+    public bool RefusesUnknownApps { get; private init; }
 
     /// <summary>Asks the panel. <c>null</c> if it serves no subscriptions, which the setup then says.</summary>
     /// <exception cref="OperatorException">It fails for several customers, not just for one.</exception>
@@ -60,7 +64,11 @@ internal sealed record PanelReference(PanelSample[] Samples, Dictionary<string, 
             }
 
             ProfileTuning.Report([.. profiles.Select(answer => answer?.Tuning ?? default)], samples, snapshot.Setup);
-            return new(samples, byAgent.ToDictionary(app => app.Key, app => app.Value.Form)) { UnknownInbounds = sampler.UnknownInbounds };
+            return new(samples, byAgent.ToDictionary(app => app.Key, app => app.Value.Form))
+            {
+                UnknownInbounds = sampler.UnknownInbounds,
+                RefusesUnknownApps = sampler.Agent != SubscriptionQuery.OwnAgent,
+            };
         }
         catch (HttpRequestException error) when (error.InnerException is SocketException)
         {

@@ -177,7 +177,7 @@ internal sealed class PanelReview
         {
             // The usual recipes serve the panel under the same name as the links.
             string prefix = listener.PublicPrefix(domain) ?? $"https://{domain}/{listener.Path.Trim('/')}/";
-            Probes.Add(new PanelProbe("the subscription URL", prefix + sample.Token));
+            Probes.AddRange(reference.RefusesUnknownApps ? [] : [new PanelProbe("the subscription URL", prefix + sample.Token)]);
             SubscriptionUrl = sample.Url;
         }
         else if (testers.FirstOrDefault(user => user.Record.PanelToken.Length > 0 && _snapshot.IsImported(user)) is { } user)

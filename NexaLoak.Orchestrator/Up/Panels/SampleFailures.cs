@@ -18,9 +18,7 @@ internal sealed class SampleFailures
 
     /// <summary>The error that a request would get again; <c>null</c> if it is worth sending.</summary>
     public Exception? Predict(PanelUser user, string url) =>
-        _failures
-            .Find(one => one.Url == url || (user.HasHardwareLimit && one.Error is SubscriptionRefusedException { NeedsHardwareId: true }))
-            ?.Error;
+        _failures.Find(one => one.Url == url || (user.HasHardwareLimit && one.NamesHardwareId))?.Error;
 
     /// <summary>Adds a loss if the links of some inbounds are unknown, and names the other customers in notes.</summary>
     public void Report(PanelSetup setup, string[] unknownInbounds, bool hasSamples)
@@ -32,7 +30,7 @@ internal sealed class SampleFailures
             setup.Notes.Add($"The links of {names} are not compared with the panel's, because {same.Key}.");
         }
 
-        if (byLoss[true].MaxBy(one => one.NeedsHardwareId) is { } example)
+        if (byLoss[true].MaxBy(one => (one.NamesHardwareId, !one.NeedsHardwareId)) is { } example)
         {
             string what = hasSamples ? $"links to {Words.List(unknownInbounds)}" : "links";
             string unknown = hasSamples ? "Their hosts and fingerprints" : "Its hosts, fingerprints, formats and headers";
@@ -49,7 +47,10 @@ internal sealed class SampleFailures
 
     private sealed record Failure(PanelUser User, string Url, Exception Error)
     {
-        public bool NeedsHardwareId => Error is SubscriptionRefusedException refusal && (refusal.NeedsHardwareId || User.HasHardwareLimit);
+        public bool NamesHardwareId => Error is SubscriptionRefusedException { NeedsHardwareId: true };
+
+        // Some panels give no reason. The limit is then only a guess, which another customer's refusal outranks.
+        public bool NeedsHardwareId => NamesHardwareId || (Error is SubscriptionRefusedException && User.HasHardwareLimit);
 
         public string Cause =>
             NeedsHardwareId

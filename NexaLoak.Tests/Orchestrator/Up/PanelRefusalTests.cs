@@ -123,6 +123,34 @@ internal sealed class PanelRefusalTests
         Assert.That(review.Losses, Is.Empty);
         Assert.That(review.Notes, Has.One.StartsWith("The panel has given links to Streisand").And.None.Contains("not compared"));
         Assert.That((conversion.Branding.Title, FormatOf("Streisand", conversion)), Is.EqualTo(("Shop", "links")));
+        Assert.That(review.Probes.Select(probe => probe.IsVpnLink), Has.All.True, "the panel would refuse the test client");
+        Assert.That(review.SubscriptionUrl, Is.Not.Null);
+    }
+
+    [Test]
+    public async Task A_refusal_that_also_hits_customers_without_a_hardware_limit_is_not_blamed_on_it()
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui, "UPDATE clients SET limit_hwid = 2 WHERE email = 'ben';");
+        panel.Subscriptions.Override = (_, _) => Refuse("403");
+
+        Assert.That((await panel.ReadAsync()).Review.Losses, Has.One.Contains("HTTP 403").And.None.Contains("hardware"));
+    }
+
+    [TestCase(3, 1, 3u, 1)]
+    [TestCase(1, 3, 3u, 1)]
+    [TestCase(2, 2, 2u, 0)]
+    [TestCase(2, 0, 2u, 0)]
+    public async Task The_higher_of_two_limits_becomes_the_device_limit(int hardware, int addresses, uint devices, int notes)
+    {
+        using var panel = new SamplePanel(
+            PanelSearch.Xui,
+            $"UPDATE clients SET limit_hwid = {hardware}, limit_ip = {addresses} WHERE email = 'anna';"
+        );
+
+        (PanelSnapshot snapshot, _, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(snapshot.Users.Single(user => user.Record.Name == "anna").Record.Devices, Is.EqualTo(devices));
+        Assert.That(review.Notes, Has.Exactly(notes).StartsWith("anna: not kept: the lower of the limits"));
     }
 
     [Test]
