@@ -80,17 +80,14 @@ internal static partial class ServerSettings
             inbound.Json.Remove("listen");
         }
 
-        // By default the fleet's Xray refuses older apps, sing-box and Clash, which an older Xray has served.
-        if (
-            (xray is null || xray < XrayVersions.RefusingOldReality)
-            && inbound.Reality is { } reality
-            && string.IsNullOrEmpty(reality.Text("minClientVer"))
-        )
+        // By default the fleet's Xray refuses older apps, sing-box and Clash, which other versions may have served.
+        bool hasRefused = xray >= XrayVersions.RefusingOldReality && xray < XrayVersions.CheckingKeyShare;
+        if (!hasRefused && inbound.Reality is { } reality && string.IsNullOrEmpty(reality.Text("minClientVer")))
         {
             reality["minClientVer"] = "1.0.0";
             setup.Notes.Add(
-                "REALITY admits sing-box, Clash and older apps, as Xray did before 26.7.11. Xray's authors warn that this makes blocking "
-                    + "more likely. If no customer uses such an app, remove minClientVer from the VPN config after the takeover."
+                "REALITY admits sing-box, Clash and older apps, which the panel may serve today. Xray's authors warn that this makes "
+                    + "blocking more likely. If no customer uses such an app, remove minClientVer from the VPN config after the takeover."
             );
         }
 

@@ -21,6 +21,9 @@ internal static class XrayVersions
     /// <summary>From this version, a server refuses clients before <see cref="CurrentReality"/> by default.</summary>
     public static Version RefusingOldReality { get; } = new(26, 7, 11);
 
+    /// <summary>From this version, a server requires a post-quantum key share instead, which Clash can send.</summary>
+    public static Version CheckingKeyShare { get; } = new(26, 9, 8);
+
     /// <summary>The version that an entry needs. A pure function.</summary>
     public static Version NeededFor(ClientServer server)
     {

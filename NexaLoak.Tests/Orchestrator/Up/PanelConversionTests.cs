@@ -27,7 +27,8 @@ public sealed class PanelConversionTests
 
     [TestCase(PanelSearch.Xui, "Xray 26.6.27 (Xray, Penetrates Everything.)", true)]
     [TestCase(PanelSearch.Xui, "Xray 26.7.11 (Xray, Penetrates Everything.)", false)]
-    [TestCase(PanelSearch.Marzban, "Welcome\nXray 26.10.1 (Xray, Penetrates Everything.)", false)]
+    [TestCase(PanelSearch.Marzban, "Welcome\nXray 26.7.28 (Xray, Penetrates Everything.)", false)]
+    [TestCase(PanelSearch.Xui, "Xray 26.9.8 (Xray, Penetrates Everything.)", true)]
     [TestCase(PanelSearch.Marzban, "", true)]
     public async Task REALITY_admits_older_apps_with_a_note_unless_the_panel_has_refused_them(string kind, string banner, bool admits)
     {
