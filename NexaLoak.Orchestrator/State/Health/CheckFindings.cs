@@ -38,7 +38,7 @@ internal static class CheckFindings
                             ? ServerFindings.OpenPort(fleet, server.Name)
                             : null
                     )
-                    ?? Remedy(fault, server.Name, fleet.ChecksOf(server.Name).Results.FirstOrDefault(one => one.Stage == fault.Stage))
+                    ?? Remedy(fault, server.Name, CheckBehind(fault, fleet.ChecksOf(server.Name)))
         ).As(KindOf(fault), server.Name);
 
     /// <summary>One finding for each lasting failure that has removed no server. Further paths have their own findings.</summary>
@@ -152,6 +152,10 @@ internal static class CheckFindings
         : fault.Detail.Contains(" expired ", StringComparison.Ordinal) || fault.Detail.Contains("clock", StringComparison.Ordinal)
             ? FindingKind.Validity
         : FindingKind.Trust;
+
+    // The verdict outlasts the failure, so the check may have passed again.
+    private static CheckResult? CheckBehind(CheckFault fault, ServerChecks checks) =>
+        checks.Results.FirstOrDefault(one => one.Stage == fault.Stage) ?? checks.Results.FirstOrDefault(one => one.IsRequest);
 
     // No other request fails in an advisory way.
     private static bool IsRequestOfReserve(CheckResult result) => result is { IsFailure: true, IsRequest: true, IsAdvisory: true };

@@ -102,6 +102,20 @@ internal sealed class RootCausesTests
             Does.StartWith(remedy)
         );
 
+    [TestCase(CheckStage.Dns, "Run 'getent hosts first.test' on n2.")]
+    [TestCase(CheckStage.Egress, "Run 'curl -v http://first.test' on n2.")]
+    public void The_remedy_stays_between_a_passed_check_and_the_leaders_verdict(CheckStage stage, string remedy)
+    {
+        FleetData fleet = Failing(
+            [2],
+            new CheckResult("", CheckResult.Engine),
+            new CheckResult("main", "http://first.test/")
+        ).State.View.Fleet;
+        ServerSummary server = FleetSummary.Of(fleet, View).Servers.Single(one => one.Name == "n2");
+
+        Assert.That(CheckFindings.Fault(fleet, server, new CheckFault(stage, "no data")).You, Does.StartWith(remedy));
+    }
+
     // As da78977 stores them.
     [TestCase(NotListed + "api.cloudflare.com can't be reached or closed the connection: No route to host.", "DnsUnreachable", null)]
     [TestCase(NotListed + "api.cloudflare.com did not answer within 10 s.", "DnsUnreachable", null)]
