@@ -116,6 +116,28 @@ internal sealed class CheckDetectionTests
         await _time.AdvanceUntilAsync(() => Out is [], "it returns");
     }
 
+    [Test]
+    public async Task Only_a_lasting_failure_at_another_stage_replaces_a_confirmed_cause()
+    {
+        CheckResult expired = new("users", CheckResult.Certificate, CheckStage.Certificate, "expired");
+        Array.ForEach([1, 2, 3], node => Report(node, Passed, new CheckResult("users", CheckResult.Certificate)));
+        Report(4, Passed, expired);
+        await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
+
+        for (int restart = 0; restart < 3; restart++)
+        {
+            Report(4, Failed);
+            await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(8));
+            Assert.That(Fleet.ChecksOf("n4").Fault, Is.EqualTo(expired.Fault), "one round fell into a restart of the engine");
+            Report(4, Passed, expired);
+            await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
+        }
+
+        Report(4, Failed);
+        await _time.AdvanceUntilAsync(() => Fleet.ChecksOf("n4").Fault != expired.Fault, "the new failure has lasted");
+        Assert.That(Fleet.ChecksOf("n4").Fault, Is.EqualTo(Failed.Fault));
+    }
+
     [TestCase("n4", 1u, true)]
     [TestCase("n4", 100u, false)]
     [TestCase("n3", 1u, false)]

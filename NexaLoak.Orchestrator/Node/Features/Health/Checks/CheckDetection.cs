@@ -27,6 +27,7 @@ internal sealed partial class CheckDetection(
     private readonly Queue<FleetView> _views = new();
     private UpdateLag _lag = new(time);
     private FailureClock _failing = NewClock(options, time);
+    private FailureClock _failingElsewhere = NewClock(options, time);
     private ulong _term;
 
     /// <inheritdoc/>
@@ -37,7 +38,8 @@ internal sealed partial class CheckDetection(
     {
         if (term != _term)
         {
-            (_lag, _failing, _term) = (new UpdateLag(Time), NewClock(options, Time), term);
+            (_lag, _term) = (new UpdateLag(Time), term);
+            (_failing, _failingElsewhere) = (NewClock(options, Time), NewClock(options, Time));
             _views.Clear();
         }
 
@@ -57,12 +59,11 @@ internal sealed partial class CheckDetection(
                 failed ??= ClosedPaths.FaultOf(fleet, node, paths.All(fleet));
             }
 
-            if (!hasEvidence)
-            {
-                _failing.Pause(node.Name);
-            }
-
-            bool hasLasted = hasEvidence && _failing.Observe(node.Name, failed is not null) >= options.Confirmation;
+            // A round that falls into a restart of the engine may fail at any stage, so another stage needs its own confirmation.
+            bool isOtherStage = failed is not null && known is not null && failed.Stage != known.Stage;
+            bool hasLasted = HasLasted(_failing, node, hasEvidence, failed is not null);
+            bool hasMoved = HasLasted(_failingElsewhere, node, hasEvidence, isOtherStage);
+            failed = isOtherStage && !hasMoved ? known : failed;
             CheckFault? fault = failed is not null && (hasLasted || known is not null) ? failed : lagging.GetValueOrDefault(node.Name);
             if (fault != known && node.Health != NodeHealth.Crashed)
             {
@@ -79,6 +80,16 @@ internal sealed partial class CheckDetection(
     }
 
     private static FailureClock NewClock(CheckOptions checks, TimeProvider clock) => new(2 * checks.Confirmation, clock);
+
+    private bool HasLasted(FailureClock clock, FleetNode node, bool hasEvidence, bool isFailing)
+    {
+        if (!hasEvidence)
+        {
+            clock.Pause(node.Name);
+        }
+
+        return hasEvidence && clock.Observe(node.Name, isFailing) >= options.Confirmation;
+    }
 
     // A voter that is heard but receives nothing knows no leader to report to.
     private HashSet<FleetNode> Current(FleetData fleet, ulong oldest)
