@@ -57,8 +57,15 @@ public sealed class OneFindingTests(int servers)
         await Asked.WaitAsync("nexaloak alerts history | grep 'The site failed: It did not answer'");
     }
 
+    // A server waits twice as long for its return after each loss. The repair of the certificate takes longest, so it comes first.
     private CauseTrial[] Trials() =>
         [
+            new(
+                "expired certificate",
+                ExpireCertificateAsync,
+                "The certificate for.*'(nexaloak dns certificate enable --agree)'",
+                Asked.RunAsync
+            ),
             new("taken port", TakePortAsync, "already in use.*'(systemctl disable --now haproxy.service)'", Victim.RunAsync),
             new("dead token", RevokeTokenAsync, "'(nexaloak secrets set cloudflare)'", SetTokenAsync),
             new("wrong clock", SetClockAheadAsync, "The clock of.*'(timedatectl set-ntp true)'", SetClockAsync),
@@ -88,12 +95,6 @@ public sealed class OneFindingTests(int servers)
                     "'(systemctl restart nexaloak)' on n2",
                     Victim.RunAsync
                 ),
-            new(
-                "expired certificate",
-                ExpireCertificateAsync,
-                "The certificate for.*'(nexaloak dns certificate enable --agree)'",
-                Asked.RunAsync
-            ),
             new("full disk", FillDiskAsync, "The disk of.*'(du [^']*)'", du => Victim.RunAsync($"rm \"$({du} | cut -f2 | grep fill)\"")),
             new("unreadable key", LoseKeyAsync, "would not start again.*'(chown [^']*)'", Victim.RunAsync),
         ];
