@@ -27,7 +27,8 @@ internal static class PresetNotes
 
         if (reality["minClientVer"] is not null)
         {
-            yield return "Older clients such as sing-box are admitted. Xray's authors warn that this makes blocking more likely.";
+            yield return "Older clients such as sing-box are admitted, but Xray 26.9.8 and later may still refuse them. "
+                + "Xray's authors warn that admitting them makes blocking more likely.";
         }
         else if (RealityOptions.TargetIn(next) != Inbound.OwnSite)
         {
