@@ -138,6 +138,22 @@ internal sealed class CheckDetectionTests
         Assert.That(Fleet.ChecksOf("n4").Fault, Is.EqualTo(Failed.Fault));
     }
 
+    [Test]
+    public async Task The_restart_that_repairs_a_shared_failure_removes_nobody()
+    {
+        CheckResult valid = new("users", CheckResult.Certificate);
+        Array.ForEach([1, 2, 3, 4], node => Report(node, Passed, valid with { Stage = CheckStage.Certificate, Detail = "expired" }));
+        await AssertNobodyLeavesAsync();
+
+        Array.ForEach([1, 2, 3], node => Report(node, Passed, valid));
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(8));
+        Report(4, Failed, valid);
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(8));
+        Assert.That(Fleet.ChecksOf("n4").Fault, Is.Null);
+
+        await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves if the new failure lasts");
+    }
+
     [TestCase("n4", 1u, true)]
     [TestCase("n4", 100u, false)]
     [TestCase("n3", 1u, false)]

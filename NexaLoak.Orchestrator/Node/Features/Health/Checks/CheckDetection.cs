@@ -45,6 +45,7 @@ internal sealed partial class CheckDetection(
 
         FleetView view = state.View;
         FleetData fleet = view.Fleet;
+        FleetData previous = _views.LastOrDefault()?.Fleet ?? fleet;
         _views.Enqueue(view);
         FleetView earlier = _views.Count > PassesBehind ? _views.Dequeue() : _views.Peek();
         HashSet<FleetNode> current = Current(fleet, earlier.AppliedIndex);
@@ -57,6 +58,12 @@ internal sealed partial class CheckDetection(
             if (paths is not null && !fleet.PathsOf(node.Name).ClosedPorts.IsEmpty)
             {
                 failed ??= ClosedPaths.FaultOf(fleet, node, paths.All(fleet));
+            }
+
+            // A failure that all servers shared has no verdict yet. The restart that repairs it must not complete the confirmation.
+            if (HasEndedLastingFailure(previous.ChecksOf(node.Name), fleet.ChecksOf(node.Name)))
+            {
+                _failing.Observe(node.Name, isFailing: false);
             }
 
             // A round that falls into a restart of the engine may fail at any stage, so another stage needs its own confirmation.
@@ -90,6 +97,13 @@ internal sealed partial class CheckDetection(
 
         return hasEvidence && clock.Observe(node.Name, isFailing) >= options.Confirmation;
     }
+
+    private bool HasEndedLastingFailure(ServerChecks before, ServerChecks now) =>
+        before.Results.Any(failure =>
+            failure.IsFailure
+            && CheckFindings.HasLasted(failure, proposer.NowUnixMs)
+            && !now.Results.Any(result => result.IsFailure && result.IsSameCheck(failure))
+        );
 
     // A voter that is heard but receives nothing knows no leader to report to.
     private HashSet<FleetNode> Current(FleetData fleet, ulong oldest)
