@@ -35,7 +35,7 @@ print_environment() {
 ask_version() {
     local user as_panel=(docker exec "$name")
     if [ "$manager" != docker ]; then
-        user="$(unit_property User)"
+        user="$(unit_property User)" || return 0
         as_panel=(runuser -u "${user:-root}" --)
     fi
     # shellcheck disable=SC2016 # The inner shell expands them.
