@@ -25,9 +25,11 @@ internal sealed class MovedMemberCaller(
     protected override Task ReconcileAsync(ulong term, CancellationToken lost) =>
         Task.WhenAll(Missing(state.View.Fleet).Select(node => members.TryAssignAsync(node, node.Address, lost)));
 
-    // A server that was replaced meanwhile still runs as a member, with a fleet port.
+    // A new voter may go off before it reports its fleet port. One that was replaced meanwhile still runs as a member, with that port.
     private static IEnumerable<FleetNode> Missing(FleetData fleet) =>
         fleet.Nodes.Values.Where(node =>
-            node is { FormerAddress.Length: > 0, Requested: null, Profile.FleetAddress.Length: > 0 } && fleet.Server(node).IsDisconnected
+            node is { FormerAddress.Length: > 0, Requested: null }
+            && (fleet.Membership.Votes(node) || node.Profile.FleetAddress.Length > 0)
+            && fleet.Server(node).IsDisconnected
         );
 }
