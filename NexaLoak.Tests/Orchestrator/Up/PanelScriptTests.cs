@@ -1,9 +1,11 @@
+using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Up;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Up;
 
 /// <summary>The script that reads a panel on its server, with stand-ins for the server's programs.</summary>
+[UnsupportedOSPlatform("windows")]
 public sealed class PanelScriptTests
 {
     [TestCase("echo panel", "echo Xray 26.7.28", "panel\nXray 26.7.28", Description = "as the unit's user")]
