@@ -11,7 +11,7 @@ namespace NexaLoak.Tests.Acceptance;
 [Acceptance]
 public sealed class NativeBinaryTests
 {
-    // About 23 MiB are type tables, which each process relocates, because the binary is position-independent.
+    // About 27 MiB are type tables, which each process relocates, because the binary is position-independent.
     private const long MaxIdleBytes = 120 << 20;
     private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
 
