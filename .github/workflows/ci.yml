@@ -34,7 +34,7 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.100
       - run: .ci/install-engines
       - if: matrix.option == 'lint'
         run: .ci/size
@@ -62,7 +62,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.100
       - run: >-
           dotnet test NexaLoak.Tests/Raft -c Release
           --filter 'TestCategory!=Long&TestCategory!=Nightly&FullyQualifiedName!~Tests.Jepsen.&FullyQualifiedName!~Tests.Benchmarks.'

@@ -25,7 +25,7 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.100
       - run: .ci/install-engines
       - run: .ci/nightly
       - if: always()

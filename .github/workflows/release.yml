@@ -26,7 +26,7 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v4
         with:
-          dotnet-version: 10.0.401
+          dotnet-version: 11.0.100
       - name: Check that the tag names the version
         run: |
           version="$(DOTNET_NOLOGO=1 dotnet msbuild NexaLoak.Orchestrator -getProperty:Version)"

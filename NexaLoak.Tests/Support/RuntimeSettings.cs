@@ -8,7 +8,7 @@ internal static class RuntimeSettings
 {
     public static void AssertSuitSmallServers(string project, string program, int gen0MiB)
     {
-        string path = Path.Combine(Repository.Root, project, "bin", Repository.Configuration, "net10.0", $"{program}.runtimeconfig.json");
+        string path = Path.Combine(Repository.Root, project, "bin", Repository.Configuration, "net11.0", $"{program}.runtimeconfig.json");
         using JsonDocument settings = JsonDocument.Parse(File.ReadAllText(path));
         JsonElement properties = settings.RootElement.GetProperty("runtimeOptions").GetProperty("configProperties");
 

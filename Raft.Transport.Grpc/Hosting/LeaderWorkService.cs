@@ -20,9 +20,13 @@ internal sealed partial class LeaderWorkService<TWork>(
         {
             await work.RunAsync(stoppingToken).ConfigureAwait(false);
         }
-        catch (Exception error) when (error is not OperationCanceledException || !stoppingToken.IsCancellationRequested)
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
         {
-            // The host would exit with code 0, which a supervisor does not restart.
+            // The node stops its work before the application's stop is announced, so the host would take this for a failure.
+        }
+        catch (Exception error)
+        {
+            // The host would ignore the failure if so configured, and otherwise crash the process.
             LogFatal(logger, typeof(TWork).Name, error);
             Environment.ExitCode = 1;
             lifetime.StopApplication();

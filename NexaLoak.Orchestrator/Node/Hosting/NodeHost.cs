@@ -52,7 +52,6 @@ internal static partial class NodeHost
             }
 
             await WaitForShutdownAsync(app);
-            ThrowIfFailed(app.Services);
             bool becomesEntry = standing.IsEntry && configuration.Edge is not { IsEntry: true };
             if (becomesEntry && app.Services.GetService<IServiceHost>() is { } engine)
             {
@@ -170,21 +169,23 @@ internal static partial class NodeHost
             throw new OperatorException(
                 "The node did not stop in time and was terminated. All acknowledged writes are on disk. Start it again as usual.", error);
         }
+        catch (Exception error)
+        {
+            // The host rethrows the failure of a background service.
+            throw StoppedAfter(app.Services.GetRequiredService<IRaft>().Status.Failure ?? error);
+        }
+
+        if (app.Services.GetRequiredService<IRaft>().Status.Failure is { } failure)
+        {
+            throw StoppedAfter(failure);
+        }
     }
 
-    private static void ThrowIfFailed(IServiceProvider services)
+    private static OperatorException StoppedAfter(Exception failure)
     {
-        Exception? failure = services.GetRequiredService<IRaft>().Status.Failure
-            ?? services.GetServices<IHostedService>()
-                .OfType<BackgroundService>()
-                .Select(service => service.ExecuteTask?.Exception)
-                .FirstOrDefault(error => error is not null);
-        if (failure is not null)
-        {
-            string reason = (failure as AggregateException)?.InnerException?.Message ?? failure.Message;
-            throw new OperatorException(
-                $"The node stopped after an error: {reason} Fix the cause and restart it. All acknowledged writes are on disk.", failure);
-        }
+        string reason = (failure as AggregateException)?.InnerException?.Message ?? failure.Message;
+        return new OperatorException(
+            $"The node stopped after an error: {reason} Fix the cause and restart it. All acknowledged writes are on disk.", failure);
     }
 
     [LoggerMessage(LogLevel.Warning, "{File}, $.detection.contactTimeoutMs: {Complaint}")]

@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer;
 using Raft.Jepsen.Running.Namespaces;
+using DnsResponseCode = NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer.DnsResponseCode;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
 

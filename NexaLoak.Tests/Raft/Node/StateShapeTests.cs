@@ -66,6 +66,7 @@ internal sealed partial class StateShapeTests
                 "Holder.Value uses List. Replace it with ImmutableList.",
             ],
             [Box<ISet<int>>(Pairs.Values.ToHashSet()), "ImmutableHashSet"],
+            [Box<IReadOnlySet<int>>(ImmutableHashSet.Create(1)), "Holder.Value uses IReadOnlySet. Replace it with ImmutableHashSet."],
             [Box(new int[1]), "ImmutableArray"],
             [Box(new byte[1]), "ReadOnlyMemory<byte>"],
             [Box(new JsonObject { ["a"] = 1 }), "JsonElement"],
@@ -76,7 +77,6 @@ internal sealed partial class StateShapeTests
 
     private static object[][] Unrestorable =>
         [
-            [Box<IReadOnlySet<int>>(ImmutableHashSet.Create(1)), "Holder.Value uses IReadOnlySet. Replace it with ImmutableHashSet."],
             [Box(Pairs.Keys.ToFrozenSet()), "Holder.Value uses FrozenSet"],
             [Box(Pairs.ToFrozenDictionary()), "Holder.Value uses FrozenDictionary"],
             [Box(Pairs.Keys.ToList().AsReadOnly()), "Holder.Value uses ReadOnlyCollection"],
@@ -119,12 +119,12 @@ internal sealed partial class StateShapeTests
         JsonSerializerOptions json = JsonContract.Harden(isGenerated ? MixedJson.Default.Options : JsonSerializerOptions.Default);
         Assert.That(
             StateShape
-                .Of(json.GetTypeInfo(typeof(Mixed)))
+                .Of(json.GetTypeInfo<Mixed>())
                 .Problems.Select(static problem => (problem.Text.Split(' ')[0], problem.PreventsRestore)),
             Is.EquivalentTo([("Mixed.Set", true), ("Mixed.Hidden", true), ("Settable.Count", false), ("Mixed.Misnamed", true)])
         );
         var state = new Mixed(new Fork(new Leaf(1) { Name = "a" }, null), (1, 2), new(["a"]), new(), null, null, null, null);
-        using var snapshot = new VerifiedSnapshot(state, ReaderOf(state, json.GetTypeInfo(typeof(Mixed))));
+        using var snapshot = new VerifiedSnapshot(state, ReaderOf(state, json.GetTypeInfo<Mixed>()));
         Assert.That(() => snapshot.WriteTo(Stream.Null, CancellationToken.None), Throws.Nothing);
     }
 
@@ -153,7 +153,7 @@ internal sealed partial class StateShapeTests
         (int, int)? Pair,
         Names Names,
         Skipped Skipped,
-        IReadOnlySet<int>? Set,
+        FrozenSet<int>? Set,
         Hidden? Hidden,
         Settable? Settable,
         Misnamed? Misnamed

@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
 using System.Text.Json;
@@ -200,9 +201,8 @@ internal sealed class TypedFailureTests
         protected override (Sparse, int) Apply(Sparse state, int command) => (state, 0);
     }
 
-    private sealed class Unrestorable() : JsonStateMachine<IReadOnlySet<int>, int, int>(ImmutableHashSet<int>.Empty)
+    private sealed class Unrestorable() : JsonStateMachine<FrozenSet<int>, int, int>(FrozenSet<int>.Empty)
     {
-        protected override (IReadOnlySet<int>, int) Apply(IReadOnlySet<int> state, int command) =>
-            (state.ToImmutableHashSet().Add(command), 0);
+        protected override (FrozenSet<int>, int) Apply(FrozenSet<int> state, int command) => (state.Append(command).ToFrozenSet(), 0);
     }
 }

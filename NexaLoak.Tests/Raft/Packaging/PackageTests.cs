@@ -47,8 +47,8 @@ public sealed class PackageTests
         {
             Assert.That(
                 package.Entries.Select(entry => entry.FullName),
-                Is.SupersetOf(new[] { "README.md", $"lib/net10.0/{assembly}.dll", $"lib/net10.0/{assembly}.xml" }));
-            Assert.That(symbols.GetEntry($"lib/net10.0/{assembly}.pdb"), Is.Not.Null);
+                Is.SupersetOf(new[] { "README.md", $"lib/net11.0/{assembly}.dll", $"lib/net11.0/{assembly}.xml" }));
+            Assert.That(symbols.GetEntry($"lib/net11.0/{assembly}.pdb"), Is.Not.Null);
             Assert.That(TextOf(nuspec, "id"), Is.EqualTo($"NexaLoak.{assembly}"));
             Assert.That(TextOf(nuspec, "license"), Is.EqualTo("MIT"));
             Assert.That(TextOf(nuspec, "readme"), Is.EqualTo("README.md"));
@@ -58,10 +58,10 @@ public sealed class PackageTests
     }
 
     /// <summary>What tests and builds need stays at home, and so does what only comes with another package.</summary>
-    [TestCase("Raft.Core", "Microsoft.Extensions.Logging.Abstractions")]
-    [TestCase("Raft.Storage.Faster", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.FASTER.Core", "NexaLoak.Raft.Core")]
+    [TestCase("Raft.Core")]
+    [TestCase("Raft.Storage.Faster", "Microsoft.FASTER.Core", "NexaLoak.Raft.Core")]
     [TestCase("Raft.Transport.Grpc", "Google.Protobuf", "Grpc.AspNetCore.Server.ClientFactory", "Grpc.Net.Client", "NexaLoak.Raft.Core")]
-    [TestCase(Testing, "Microsoft.Extensions.Logging.Abstractions", "NexaLoak.Raft.Core")]
+    [TestCase(Testing, "NexaLoak.Raft.Core")]
     public void A_package_depends_on_what_it_uses_and_nothing_else(string assembly, params string[] dependencies)
     {
         using ZipArchive package = Open(assembly, "nupkg");
@@ -339,7 +339,7 @@ public sealed class PackageTests
         File.WriteAllText(Path.Combine(project, "Program.csproj"), $"""
             <Project Sdk="Microsoft.NET.Sdk.Web">
               <PropertyGroup>
-                <TargetFramework>net10.0</TargetFramework><Nullable>enable</Nullable><ImplicitUsings>enable</ImplicitUsings>
+                <TargetFramework>net11.0</TargetFramework><Nullable>enable</Nullable><ImplicitUsings>enable</ImplicitUsings>
                 <DefaultItemExcludes>$(DefaultItemExcludes);raft/**</DefaultItemExcludes>
               </PropertyGroup>
               <ItemGroup>

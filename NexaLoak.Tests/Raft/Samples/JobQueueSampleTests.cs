@@ -10,7 +10,7 @@ public sealed partial class JobQueueSampleTests
     [Test]
     [Long]
     public Task Any_of_its_nodes_takes_jobs_while_one_dies_and_another_joins()
-        => JobQueueScenario.RunAsync(Path.Combine(Folder, "bin", Repository.Configuration, "net10.0", "JobQueue.dll"));
+        => JobQueueScenario.RunAsync(Path.Combine(Folder, "bin", Repository.Configuration, "net11.0", "JobQueue.dll"));
 
     /// <summary>What is there only because the queue lies on several machines; health, metrics and changes of the members are what the sample shows.</summary>
     [Test]

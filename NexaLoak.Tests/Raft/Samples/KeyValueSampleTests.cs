@@ -6,7 +6,7 @@ namespace NexaLoak.Tests.Samples;
 public sealed class KeyValueSampleTests
 {
     public static string Program
-        => Path.Combine(Repository.Root, "docs", "samples", "KeyValue", "bin", Repository.Configuration, "net10.0", "KeyValue.dll");
+        => Path.Combine(Repository.Root, "docs", "samples", "KeyValue", "bin", Repository.Configuration, "net11.0", "KeyValue.dll");
 
     [Test]
     public void The_documentation_shows_the_sample_that_is_compiled()

@@ -12,7 +12,7 @@ internal sealed class SqliteCluster(params string[] settings) : IDisposable
 
     // The variable names a published SqliteJournal.dll.
     private static readonly string Program = Environment.GetEnvironmentVariable("RAFT_SQLITE_PROGRAM")
-        ?? Path.Combine(Repository.Root, $"docs/samples/SqliteJournal/bin/{Repository.Configuration}/net10.0/SqliteJournal.dll");
+        ?? Path.Combine(Repository.Root, $"docs/samples/SqliteJournal/bin/{Repository.Configuration}/net11.0/SqliteJournal.dll");
 
     private readonly HttpClient _client = new(new SocketsHttpHandler { AllowAutoRedirect = false }) { Timeout = TimeSpan.FromSeconds(20) };
     private readonly string _data = Directory.CreateTempSubdirectory("sqlite-sample-").FullName;

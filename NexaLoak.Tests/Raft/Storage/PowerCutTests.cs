@@ -14,7 +14,7 @@ public sealed class PowerCutTests
 
     /// <summary>The program where it was built: what is beside the tests lacks what they have from elsewhere.</summary>
     private static string Program
-        => Path.Combine(Repository.Root, "Raft.Jepsen", "bin", Repository.Configuration, "net10.0", "raft-jepsen.dll");
+        => Path.Combine(Repository.Root, "Raft.Jepsen", "bin", Repository.Configuration, "net11.0", "raft-jepsen.dll");
 
     [SetUp]
     public void CreateDirectory() => _directory = new TempDirectory();

@@ -1,4 +1,4 @@
-# Build from the repository's root. Name the .NET 10 SDK and ASP.NET Core runtime images of your registry:
+# Build from the repository's root. Name the .NET 11 SDK and ASP.NET Core runtime images of your registry:
 #   docker build -f docs/samples/KeyValue/Dockerfile --build-arg SDK_IMAGE=... --build-arg RUNTIME_IMAGE=... -t kv:1 .
 ARG SDK_IMAGE
 ARG RUNTIME_IMAGE

@@ -102,7 +102,7 @@ internal sealed partial class SampleNodes(string sample, int size) : IDisposable
             _root.Path,
             .. variables,
             "dotnet",
-            Path.Combine(Repository.Root, "docs", "samples", name, "bin", Repository.Configuration, "net10.0", $"{name}.dll"),
+            Path.Combine(Repository.Root, "docs", "samples", name, "bin", Repository.Configuration, "net11.0", $"{name}.dll"),
         ];
 
     private string[] Command(int node, string[] settings) =>

@@ -250,7 +250,7 @@ internal sealed partial class CloudflareConnection : IDisposable
 
     // The handler tells the state of a refused chain by its names in the message only.
     private static bool IsOutOfDate(Exception error)
-        => error.InnerException is AuthenticationException refusal
+        => error.GetBaseException() is AuthenticationException refusal
             && refusal.Message.Contains(nameof(X509ChainStatusFlags.NotTimeValid), StringComparison.Ordinal);
 
     /// <summary>How long Cloudflare still wants no requests; <c>null</c> when it does not mind.</summary>
