@@ -69,12 +69,17 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
 
         return authentication.CreateServerOptions(
             connection.Features.GetRequiredFeature<PeerConnection>(),
-            peer =>
-            {
-                connection.Features.Set(new RaftPeerFeature(peer));
-                Leave(arrival);
-            },
+            peer => arrival.Claimed = peer,
             refusal => Refuse(arrival, refusal));
+    }
+
+    /// <summary>Runs a connection whose handshake is complete. Only now has the caller proved that it has its certificate's key.</summary>
+    public Task AcceptAsync(ConnectionContext connection, ConnectionDelegate next)
+    {
+        Arrival arrival = connection.Features.GetRequiredFeature<Arrival>();
+        connection.Features.Set(new RaftPeerFeature(arrival.Claimed ?? throw new AuthenticationException("No certificate was checked.")));
+        Leave(arrival);
+        return next(connection);
     }
 
     private void Enter(Arrival arrival)
@@ -183,6 +188,9 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
         public ConnectionContext Connection { get; }
 
         public LinkedListNode<Arrival> Place { get; }
+
+        /// <summary>The node that the caller's certificate names.</summary>
+        public NodeIdentity? Claimed { get; set; }
 
         public bool TryRefuse() => !Interlocked.Exchange(ref _refused, true);
     }

@@ -71,10 +71,12 @@ public static class RaftListenExtensions
         listen.Protocols = HttpProtocols.Http1AndHttp2;
         MarkShared(listen);
         listen.Use(next => connection => arrivals.AdmitAsync(connection, next));
-        return listen.UseHttps(new TlsHandshakeCallbackOptions
+        listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = handshake => ValueTask.FromResult(arrivals.Receive(handshake.Connection, handshake.ClientHelloInfo.ServerName)),
         });
+        listen.Use(next => connection => arrivals.AcceptAsync(connection, next));
+        return listen;
     }
 
     private static void MarkShared(ListenOptions listen)

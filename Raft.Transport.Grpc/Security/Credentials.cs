@@ -80,7 +80,7 @@ internal sealed class Credentials : IDisposable
 
     /// <summary>Settings for a TLS server that talks to nodes of the cluster only.</summary>
     /// <param name="admit">The final check of an otherwise valid certificate. Returns the reason for a rejection, or <c>null</c>.</param>
-    /// <param name="accepted">Called with the identity of an authenticated node.</param>
+    /// <param name="accepted">Called with the identity in a valid certificate, before the peer proves that it has the key.</param>
     /// <param name="refused">Called with the reason when the other side is refused, before the handshake fails.</param>
     public SslServerAuthenticationOptions CreateServerOptions(
         Func<X509Certificate2, string?> admit, Action<NodeIdentity> accepted, Action<string> refused)

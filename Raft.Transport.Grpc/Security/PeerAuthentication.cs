@@ -145,7 +145,7 @@ public sealed class PeerAuthentication : IDisposable
 
     /// <summary>Settings for one connection of a TLS server that talks to nodes of the cluster only.</summary>
     /// <param name="connection">The connection.</param>
-    /// <param name="accepted">Called with the identity of an authenticated node.</param>
+    /// <param name="accepted">Called with the identity in a valid certificate, before the peer proves that it has the key.</param>
     /// <param name="refused">Called with the reason when the other side is refused, before the handshake fails.</param>
     internal SslServerAuthenticationOptions CreateServerOptions(PeerConnection connection, Action<NodeIdentity> accepted, Action<string> refused)
         => Refresh().CreateServerOptions(connection.Admit, accepted, refused);

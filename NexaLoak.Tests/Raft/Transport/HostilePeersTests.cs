@@ -22,7 +22,9 @@ public sealed class HostilePeersTests
 
     [Test]
     public async Task A_caller_that_is_no_node_is_refused_by_name_while_writes_go_on(
-        [Values("no certificate", "another cluster", "an expired certificate", "another node's id", "plain text", "half a handshake")] string kind)
+        [Values(
+            "no certificate", "another cluster", "an expired certificate", "a certificate without its key", "another node's id",
+            "plain text", "half a handshake")] string kind)
     {
         await using var cluster = new HostedCluster(3);
         await cluster.StartAsync();
@@ -149,6 +151,16 @@ public sealed class HostilePeersTests
                 }
 
                 return "so it has expired or is not yet valid";
+            case "a certificate without its key":
+                using (var client = new TcpClient())
+                {
+                    await client.ConnectAsync(target);
+                    await using var tls = new SslStream(new UnprovenCertificateStream(client.Client));
+                    await tls.AuthenticateAsClientAsync(PeerAuthenticationTests.AsNode(cluster.Authority, 8));
+                    await client.Client.ReceiveAsync(new byte[1]).WaitAsync(Eventually.Limit);
+                }
+
+                return "it did not complete the TLS handshake";
             case "another node's id":
                 Assert.That((await CallAs(cluster, node, certified: 8, claimed: 9)).StatusCode, Is.EqualTo(StatusCode.PermissionDenied));
                 return "which is node 8 by its certificate, was refused: The certificate is that of nexaloak://hosted/8, but";
