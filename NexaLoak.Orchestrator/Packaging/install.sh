@@ -20,6 +20,10 @@ trap 'echo "nexaloak: The download of this script is incomplete. Nothing was cha
     dpkg --compare-versions "${libc#glibc }" ge 2.34 || fail "This system is too old: it has $libc. $supported"
     architecture="$(dpkg --print-architecture)"
     [ -n "${checksums[$architecture]:-}" ] || fail "This release has no package for $architecture. Use another server."
+    for flag in ssse3 sse4_1 sse4_2 popcnt; do
+        [ "$(uname -m)" != x86_64 ] || grep -qw "$flag" /proc/cpuinfo ||
+            fail "This server's CPU lacks $flag. Ask the provider for the CPU type 'host' or x86-64-v2, or use another server."
+    done
     [ "$(id -u)" = 0 ] || fail "The installation needs root. Run 'sudo -i' first."
     command -v curl >/dev/null || fail "curl is missing. Run 'apt install curl'."
 

@@ -13,6 +13,9 @@ export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 )
 [ ! -d /run/systemd/system ] || echo "systemd yes"
 echo "architecture $(dpkg --print-architecture 2>/dev/null)"
+for flag in ssse3 sse4_1 sse4_2 popcnt; do
+    [ "$(uname -m)" != x86_64 ] || grep -qw "$flag" /proc/cpuinfo || echo "cpu-lacks $flag"
+done
 echo "free-mib $(df -Pm /var/lib | awk 'NR == 2 { print $4 }')"
 # Containers share the boot ID, and clones the machine ID.
 echo "machine $(cat /proc/sys/kernel/random/boot_id) $(readlink /proc/self/ns/net)"

@@ -94,6 +94,15 @@ public sealed class InstallScriptTests : IAsyncDisposable
         Assert.That((await AssertRefusedAsync(cause)).Output, Is.Empty);
     }
 
+    [Test]
+    public async Task A_generic_virtual_CPU_is_refused_before_the_download()
+    {
+        WriteProgram("tools/uname", "echo x86_64");
+        WriteProgram("tools/grep", "echo 'flags : fpu sse sse2 pni cx16' | /bin/grep \"$1\" \"$2\"");
+
+        Assert.That((await AssertRefusedAsync("CPU lacks ssse3. Ask the provider")).Output, Is.Empty);
+    }
+
     private async Task<ProgramResult> AssertRefusedAsync(string cause)
     {
         ProgramResult result = await RunAsync();

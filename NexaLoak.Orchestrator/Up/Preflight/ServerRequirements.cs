@@ -22,6 +22,7 @@ internal static class ServerRequirements
         string?[] problems =
         [
             Platform(server),
+            Cpu(server),
             service,
             .. FleetPorts
                 .Public(fleet.VpnPort)
@@ -54,6 +55,13 @@ internal static class ServerRequirements
         : !server.Has("systemd") ? $"{server.Host} does not run systemd, which the package needs. Use a virtual machine or a server."
         : !server.Has("iproute") ? $"{server.Host} lacks the commands ip and ss. Run 'apt install iproute2' there."
         : null;
+
+    // .NET needs x86-64-v2. Some providers hide it behind a generic virtual CPU.
+    private static string? Cpu(ServerFacts server) =>
+        server.Has("cpu-lacks")
+            ? $"The CPU of {server.Host} lacks {string.Join(", ", server.All("cpu-lacks"))}. "
+                + "Ask the provider for the CPU type 'host' or x86-64-v2, or use another server."
+            : null;
 
     // Debian testing has no version. For derivatives, apt checks the package's dependencies.
     private static bool IsSupported(ServerFacts server) =>

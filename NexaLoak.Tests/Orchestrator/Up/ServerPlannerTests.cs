@@ -104,6 +104,7 @@ public sealed class ServerPlannerTests
     [TestCase("os-version 11", "Debian 12 or Ubuntu 22.04")]
     [TestCase("os ubuntu\nos-version 20.04", "Debian 12 or Ubuntu 22.04")]
     [TestCase("os rocky\nos-like rhel fedora\nos-name Rocky \e[2J", "h2 runs Rocky  [2J.")]
+    [TestCase("cpu-lacks sse4_2\ncpu-lacks popcnt", "lacks sse4_2, popcnt. Ask the provider")]
     [TestCase("free-mib 120", "has 120 MiB free")]
     [TestCase("listener 443 nginx", "TCP port 443 on h2 is in use by nginx")]
     [TestCase("listener 7480", "TCP port 7480 on h2 is in use by another program")]
