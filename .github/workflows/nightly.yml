@@ -17,7 +17,8 @@ jobs:
       image: debian:12
       options: --privileged --init --cgroupns=private
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 procps python3 unzip
+      - run: >-
+          apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libatomic1 libicu72 procps python3 unzip
       - uses: actions/checkout@v4
         with:
           # Lint and the upgrade tests read earlier commits.
@@ -26,6 +27,9 @@ jobs:
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 11.0.100
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - run: .ci/install-engines
       - run: .ci/nightly
       - if: always()

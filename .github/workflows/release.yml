@@ -20,13 +20,16 @@ jobs:
         shell: bash
     steps:
       - run: >-
-          apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libicu72 openssh-client procps python3 unzip
-          gcc libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross
+          apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git libatomic1 libicu72 openssh-client
+          procps python3 unzip gcc libc6-dev gcc-aarch64-linux-gnu libc6-dev-arm64-cross
       - uses: actions/checkout@v4
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v4
         with:
           dotnet-version: 11.0.100
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - name: Check that the tag names the version
         run: |
           version="$(DOTNET_NOLOGO=1 dotnet msbuild NexaLoak.Orchestrator -getProperty:Version)"
