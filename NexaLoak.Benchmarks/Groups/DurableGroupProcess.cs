@@ -43,7 +43,7 @@ internal sealed class DurableGroupProcess(int id, string directory, string[] add
     public async ValueTask DisposeAsync()
     {
         _process.StandardInput.Close();
-        await Task.WhenAny(_process.WaitForExitAsync(), Task.Delay(TimeSpan.FromMinutes(1)));
+        await _process.WaitForExitAsync().WaitAsync(TimeSpan.FromMinutes(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _process.Kill();
         await _process.WaitForExitAsync();
         _process.Dispose();

@@ -74,7 +74,7 @@ internal static class AdmitCommand
                 if (arguments.GetValue(Wait))
                 {
                     TextWriter errors = arguments.InvocationConfiguration.Error;
-                    await output.WriteLineAsync(await WaitForVotesAsync(admitter, names, errors, cancellationToken));
+                    output.WriteLine(await WaitForVotesAsync(admitter, names, errors, cancellationToken));
                 }
 
                 return 0;
@@ -123,10 +123,10 @@ internal static class AdmitCommand
                 : server.IsStandby ? "standby"
                 : server.Votes ? "votes"
                 : server.IsAdmitted ? "may vote" : "does not vote";
-            await output.WriteLineAsync($"{server.Name}  {server.Address}  {state}  key {Fingerprint(server)}");
+            output.WriteLine($"{server.Name}  {server.Address}  {state}  key {Fingerprint(server)}");
         }
 
-        await output.WriteLineAsync(names.Length > 0
+        output.WriteLine(names.Length > 0
             ? "The fleet promotes them when it needs voters, once their VPN service has been up for a minute "
                 + "(voting.provenAfterMs). Run this command without names to list the voters."
             : "To admit servers as voters, run the command again with their names.");
@@ -174,7 +174,7 @@ internal static class AdmitCommand
             {
                 if (isFirst)
                 {
-                    await errors.WriteLineAsync($"nexaloak: Waiting for the voter: {RpcErrors.Describe(failure)}");
+                    errors.WriteLine($"nexaloak: Waiting for the voter: {RpcErrors.Describe(failure)}");
                 }
 
                 await Task.Delay(PollInterval, cancellationToken);

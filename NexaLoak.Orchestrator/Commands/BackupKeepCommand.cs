@@ -63,7 +63,7 @@ internal static class BackupKeepCommand
             }
             catch (Exception error) when (error is IOException or UnauthorizedAccessException)
             {
-                await Console.Error.WriteLineAsync($"nexaloak: {Describe(profile, error.Message)}");
+                Console.Error.WriteLine($"nexaloak: {Describe(profile, error.Message)}");
                 return;
             }
 

@@ -69,7 +69,7 @@ internal static class CertificateCommand
         using var node = LocalNode.Connect(arguments, Patience);
         var request = new IssueCertificateRequest(arguments.GetValue(Authority)!, arguments.GetValue(Email));
         string result = await node.RenderAsync(CertificateOperations.Issue, request, cancellationToken);
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(result);
+        arguments.InvocationConfiguration.Output.WriteLine(result);
         return 0;
     }
 }

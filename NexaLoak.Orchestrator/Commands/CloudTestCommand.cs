@@ -44,7 +44,7 @@ internal static class CloudTestCommand
         string path = $"clouds/test?json=true&cloud={Uri.EscapeDataString(arguments.GetRequiredValue(Name))}";
         string region = arguments.GetValue(Region) is { } named ? $"&region={Uri.EscapeDataString(named)}" : "";
         var quote = JsonElement.Parse(await node.PostAsync($"{path}{region}&dryRun=true", "", cancellationToken));
-        await progress.WriteLineAsync(quote.Text("message"));
+        progress.WriteLine(quote.Text("message"));
         if (!arguments.GetValue(Yes))
         {
             await ConfirmAsync(errors, cancellationToken);
@@ -59,7 +59,7 @@ internal static class CloudTestCommand
         JsonElement order = await watch.FollowAsync(id, stop.Dispose, stop.Token);
         if (node.WantsJson)
         {
-            await output.WriteLineAsync(order.GetRawText());
+            output.WriteLine(order.GetRawText());
         }
 
         if (order.Text("failure") is { Length: > 0 } failure)
@@ -67,7 +67,7 @@ internal static class CloudTestCommand
             throw new OperatorException($"The test of {order.Text("cloud")} failed: {failure}");
         }
 
-        await progress.WriteLineAsync($"{order.Text("cloud")} passed the test. Everything that the test created is deleted.");
+        progress.WriteLine($"{order.Text("cloud")} passed the test. Everything that the test created is deleted.");
         return 0;
     }
 
@@ -78,7 +78,7 @@ internal static class CloudTestCommand
             throw new OperatorException("The test costs money, and there is no terminal to confirm it. Add --yes to accept the price.");
         }
 
-        await prompt.WriteAsync("Start the test? [y/N] ");
+        prompt.Write("Start the test? [y/N] ");
         if ((await Console.In.ReadLineAsync(cancellationToken))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
         {
             throw new OperatorException("The test was not started. Nothing was created.");

@@ -27,7 +27,7 @@ internal static class Confirmation
     /// <exception cref="OperatorException">The answer is anything else.</exception>
     public static async Task AskAsync(string question, CancellationToken cancellationToken)
     {
-        await Console.Error.WriteAsync($"{question} [y/N] ");
+        Console.Error.Write($"{question} [y/N] ");
         if ((await Console.In.ReadLineAsync(cancellationToken))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
         {
             throw new OperatorException("Nothing was changed.");

@@ -74,7 +74,7 @@ internal static class DashboardCommand
             var request = new LoginLinkRequest(
                 arguments.GetValue(Name), scopes, arguments.GetValue(Days), arguments.GetValue(Tunnel) ? true : null);
             LoginLinkResponse link = await client.CallAsync(AccessOperations.CreateLoginLink, request, cancellation);
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(Describe(node, link, wantsJson));
+            arguments.InvocationConfiguration.Output.WriteLine(Describe(node, link, wantsJson));
             return 0;
         });
         return command;

@@ -35,7 +35,7 @@ internal static class DoctorCommand
         TextWriter output = arguments.InvocationConfiguration.Output;
         if (arguments.GetValue(Json))
         {
-            await output.WriteLineAsync(AsJson(isWell, findings).ToJsonString());
+            output.WriteLine(AsJson(isWell, findings).ToJsonString());
         }
         else
         {
@@ -43,7 +43,7 @@ internal static class DoctorCommand
             {
                 foreach (Finding part in finding.Parts.DefaultIfEmpty(finding))
                 {
-                    await output.WriteLineAsync($"{Word(part.State),-7}{check.PadRight(NameWidth)}{part.Text.ReplaceLineEndings(" ")}");
+                    output.WriteLine($"{Word(part.State),-7}{check.PadRight(NameWidth)}{part.Text.ReplaceLineEndings(" ")}");
                 }
             }
         }

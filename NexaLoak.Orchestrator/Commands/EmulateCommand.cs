@@ -76,7 +76,7 @@ internal static class EmulateCommand
         CloudflareEmulator emulator = await StartAsync(arguments, stop.Token);
         await using (emulator.ConfigureAwait(false))
         {
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(arguments.GetValue(Json) ? DescribeAsJson(emulator) : Describe(emulator));
+            arguments.InvocationConfiguration.Output.WriteLine(arguments.GetValue(Json) ? DescribeAsJson(emulator) : Describe(emulator));
             await Task.Delay(Timeout.Infinite, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -102,7 +102,7 @@ internal static class EmulateCommand
                 apis[vendor] = emulator.ApiOf(vendor).ToString();
             }
 
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(arguments.GetValue(Json) ? apis.ToJsonString() : string.Join('\n', apis.Select(api => $"{api.Key}: {api.Value}")));
+            arguments.InvocationConfiguration.Output.WriteLine(arguments.GetValue(Json) ? apis.ToJsonString() : string.Join('\n', apis.Select(api => $"{api.Key}: {api.Value}")));
             await Task.Delay(Timeout.Infinite, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 

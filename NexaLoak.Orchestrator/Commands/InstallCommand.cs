@@ -76,7 +76,7 @@ internal static class InstallCommand
             await WaitForLeaderAsync(cancellationToken);
         }
 
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(
+        arguments.InvocationConfiguration.Output.WriteLine(
             $"{node.Self.Name} is running, with its configuration in {PackageLayout.ConfigurationDirectory} "
             + $"and its data in {PackageLayout.DataDirectory}. 'nexaloak status' shows what to do next.");
         return 0;

@@ -110,16 +110,16 @@ internal static class JoinCommand
         JoinedServer server = await new Joiner(token, wish, files.PrepareKey(), data).JoinAsync(cancellationToken);
         await files.WriteAsync(server with { Ipv6 = arguments.GetValue(Ipv6) ?? "" }, cancellationToken);
         TextWriter output = arguments.InvocationConfiguration.Output;
-        await output.WriteLineAsync($"This server has joined the fleet as {server.Name}, at {server.Address}.");
+        output.WriteLine($"This server has joined the fleet as {server.Name}, at {server.Address}.");
         if (unit is null || arguments.GetValue(NoStart))
         {
             string serve = $"nexaloak node serve --config {Path.Combine(folder, FleetFolder.ConfigurationFile)}";
-            await output.WriteLineAsync($"Start it with: {(unit is null ? serve : "systemctl start nexaloak")}");
+            output.WriteLine($"Start it with: {(unit is null ? serve : "systemctl start nexaloak")}");
             return 0;
         }
 
         await unit.StartAsync(cancellationToken);
-        await output.WriteLineAsync(arguments.GetValue(BehindNat)
+        output.WriteLine(arguments.GetValue(BehindNat)
             ? "It is running. Users reach it through the relays set with 'nexaloak servers relays enable'."
             : "It is running. Its address is published in DNS once its VPN service responds; see 'nexaloak status'.");
         return 0;

@@ -45,7 +45,7 @@ internal static class LeaveCommands
         bool isDryRun = arguments.GetValue(OperationCalls.DryRun);
         if (seized is not null && !isDryRun && await IsGoneAsync(node, request, cancellationToken) && LocalNode.Forget(arguments, seized))
         {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync($"{name} has left the fleet, and this machine has forgotten it.");
+            arguments.InvocationConfiguration.Error.WriteLine($"{name} has left the fleet, and this machine has forgotten it.");
             return 0;
         }
 
@@ -58,7 +58,7 @@ internal static class LeaveCommands
         }
 
         string result = await node.RenderAsync(LeavingOperations.Remove, request, cancellationToken, isDryRun);
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(result);
+        arguments.InvocationConfiguration.Output.WriteLine(result);
         LocalNode.Forget(arguments, isDryRun ? null : seized);
         return 0;
     }

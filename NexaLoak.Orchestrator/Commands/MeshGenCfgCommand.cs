@@ -85,10 +85,10 @@ internal static class MeshGenCfgCommand
                 written++;
             }
 
-            await output.WriteLineAsync($"{id}: {reason ?? file}");
+            output.WriteLine($"{id}: {reason ?? file}");
         }
 
-        await output.WriteLineAsync(
+        output.WriteLine(
             written == 0
                 ? "Nothing was written."
                 : "Copy each file to its machine, over a channel you trust: it contains the private key. "

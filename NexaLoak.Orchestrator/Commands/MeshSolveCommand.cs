@@ -24,7 +24,7 @@ internal static class MeshSolveCommand
         command.SetAction(async (arguments, cancellation) =>
         {
             var solved = new SolvedMatrix(CostMatrix.Parse(await TextInput.ReadAsync(arguments.GetValue(Matrix), "the costs", cancellation)));
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(arguments.GetValue(LocalNode.Json) ? solved.ToJson().ToJsonString() : solved.ToText());
+            arguments.InvocationConfiguration.Output.WriteLine(arguments.GetValue(LocalNode.Json) ? solved.ToJson().ToJsonString() : solved.ToText());
             return 0;
         });
         return command;

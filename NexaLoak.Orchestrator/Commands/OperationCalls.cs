@@ -44,7 +44,7 @@ internal static class OperationCalls
         using OperatorClient node = LocalNode.Connect(arguments);
         await node.ConfirmAsync(operation, request, arguments, cancellation);
         string text = await node.RenderAsync(operation, request, cancellation, arguments.GetValue(DryRun));
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(text);
+        arguments.InvocationConfiguration.Output.WriteLine(text);
         return 0;
     }
 

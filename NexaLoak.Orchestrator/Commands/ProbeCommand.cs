@@ -67,7 +67,7 @@ internal static class ProbeCommand
             while (true)
             {
                 (IReadOnlyList<ReachSight> sights, bool isTold) = await agent.TryAllAsync(stop.Token);
-                await output.WriteLineAsync(
+                output.WriteLine(
                     isTold ? "Reported to the fleet."
                         : sights.Any(sight => sight.Reach == ReachClass.Ok)
                         ? "Servers answer, but none accepted the report. The token may be revoked, or the fleet has no leader."

@@ -44,13 +44,13 @@ internal static class RecoverCommand
         TextWriter output = arguments.InvocationConfiguration.Output;
         bool confirmed = arguments.GetValue(Confirmed);
         QuorumRecoveryPlan plan = await LocalRecovery.RecoverAsync(node, confirmed);
-        await output.WriteLineAsync(Describe(node, plan));
+        output.WriteLine(Describe(node, plan));
 
         // The files that root has just written into the log's directory are not the service user's.
         string start = node.File == PackageLayout.ConfigurationFile
             ? $"chown -R --reference={node.DataDirectory} {node.DataDirectory} && systemctl start nexaloak"
             : $"nexaloak node serve --config {node.File}";
-        await output.WriteLineAsync(confirmed
+        output.WriteLine(confirmed
             ? $"Done: {node.Self.Name} is now the only member. Start it with '{start}'."
             : $"Nothing was changed. To recover, run the command again with {Consent}.");
         return confirmed ? 0 : NotConfirmed;

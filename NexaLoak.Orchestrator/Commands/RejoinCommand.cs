@@ -61,7 +61,7 @@ internal static class RejoinCommand
             }
             catch (OperatorException error)
             {
-                await errors.WriteLineAsync($"nexaloak: {node.Name}: {error.Message}");
+                errors.WriteLine($"nexaloak: {node.Name}: {error.Message}");
             }
         }
 
@@ -79,7 +79,7 @@ internal static class RejoinCommand
             );
         }
 
-        await output.WriteLineAsync($"All exit nodes follow {status.Node}." + (silent is [] ? "" : $" Rejoined: {Words.List(restarted)}."));
+        output.WriteLine($"All exit nodes follow {status.Node}." + (silent is [] ? "" : $" Rejoined: {Words.List(restarted)}."));
         return 0;
     }
 

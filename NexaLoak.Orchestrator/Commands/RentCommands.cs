@@ -106,13 +106,13 @@ internal static class RentCommands
         TextWriter output = arguments.InvocationConfiguration.Output;
         if (isDryRun || node.WantsJson)
         {
-            await output.WriteLineAsync(answer);
+            output.WriteLine(answer);
             return 0;
         }
 
         if (arguments.GetValue(NoWait))
         {
-            await output.WriteLineAsync(Ordered);
+            output.WriteLine(Ordered);
             return 0;
         }
 
@@ -129,14 +129,14 @@ internal static class RentCommands
             var progress = OrderProgress.Parse(await node.GetAsync($"machines/{Uri.EscapeDataString(order)}?json=true", cancellationToken));
             foreach (string line in progress.Lines.Skip(shown))
             {
-                await output.WriteLineAsync(line);
+                output.WriteLine(line);
                 shown++;
             }
 
             if (progress.Note.Length > 0 && progress.Note != lastNote)
             {
                 lastNote = progress.Note;
-                await output.WriteLineAsync($"          {lastNote}");
+                output.WriteLine($"          {lastNote}");
             }
 
             if (progress.State != OrderResponse.InProgress)

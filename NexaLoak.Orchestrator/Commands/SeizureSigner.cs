@@ -34,7 +34,7 @@ internal static class SeizureSigner
         }
         catch (Exception error) when (error is OperatorException or CertificateException)
         {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync(
+            arguments.InvocationConfiguration.Error.WriteLine(
                 $"nexaloak: the removal is not signed, so exit nodes may need 'nexaloak servers rejoin'. {error.Message}"
             );
             return null;

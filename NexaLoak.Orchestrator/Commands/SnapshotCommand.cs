@@ -64,19 +64,19 @@ internal static class SnapshotCommand
     {
         var key = new Command("key", "Create the backup key, and print its public key. Run it on your own machine.") { KeyFile };
         key.WithExamples("nexaloak backup key backup.key");
-        key.SetAction(async (arguments, _) =>
+        key.SetAction(arguments =>
         {
             string file = Path.GetFullPath(arguments.GetRequiredValue(KeyFile));
-                await arguments.InvocationConfiguration.Output.WriteLineAsync(
-                    Guard(file, () =>
-                        File.Exists(file)
-                            ? throw new OperatorException(
-                                $"{file} already exists, and may be the key to your backups. Specify another file."
-                            )
-                            : BackupFile.MakeKey(file)
-                    )
-                );
-            await arguments.InvocationConfiguration.Error.WriteAsync(AddToRecoveryFile(file));
+            arguments.InvocationConfiguration.Output.WriteLine(
+                Guard(file, () =>
+                    File.Exists(file)
+                        ? throw new OperatorException(
+                            $"{file} already exists, and may be the key to your backups. Specify another file."
+                        )
+                        : BackupFile.MakeKey(file)
+                )
+            );
+            arguments.InvocationConfiguration.Error.Write(AddToRecoveryFile(file));
             return 0;
         });
         var save = new Command("save", "Save a backup of the current state. It overwrites an existing file only if that is a backup.")
@@ -88,7 +88,7 @@ internal static class SnapshotCommand
         save.SetAction(SaveAsync);
         var inspect = new Command("inspect", "Show what a backup contains.") { Backup, Key, LocalNode.Json };
         inspect.WithExamples("nexaloak backup inspect fleet.backup --key backup.key");
-        inspect.SetAction(InspectAsync);
+        inspect.SetAction(Inspect);
         var restore = new Command(
             "restore", "Restore a backup into the files of a new server, for a manual setup. See also 'nexaloak up --restore'.")
         {
@@ -133,7 +133,7 @@ internal static class SnapshotCommand
             LocalNode.IsRemote(arguments) && !BackupDownload.IsOnServer,
             warning => arguments.InvocationConfiguration.Error.WriteLine($"nexaloak: {warning}"),
             cancellationToken);
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(
+        arguments.InvocationConfiguration.Output.WriteLine(
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"Saved {file} ({ByteSize.Describe((ulong)new FileInfo(file).Length)}). Only the backup key can decrypt it."
@@ -142,12 +142,12 @@ internal static class SnapshotCommand
         return 0;
     }
 
-    private static async Task<int> InspectAsync(ParseResult arguments, CancellationToken cancellationToken)
+    private static int Inspect(ParseResult arguments)
     {
         var opened = OpenedBackup.Read(arguments.GetRequiredValue(Backup), ReadKeys(arguments), Key.Name);
         (FleetBackup backup, FleetData fleet) = (opened.Content, opened.Fleet);
         string[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes).Select(node => node.Name)];
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(arguments.GetValue(LocalNode.Json)
+        arguments.InvocationConfiguration.Output.WriteLine(arguments.GetValue(LocalNode.Json)
             ? new JsonObject
             {
                 ["cluster"] = backup.Cluster, ["time"] = DateTimeOffset.FromUnixTimeMilliseconds(backup.TimeUnixMs), ["node"] = backup.Node, ["version"] = backup.Version, ["index"] = backup.State.AppliedIndex,
@@ -209,7 +209,7 @@ internal static class SnapshotCommand
 
         steps.Add($"Once {name} serves, delete {folder} here: it contains the fleet's secrets.");
         steps.AddRange(RestoreAdvice.Of(backup, directory, [.. fleet.Membership.Unconfirmed], CommandKinds.AwaitsFinish(fleet)));
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(
+        arguments.InvocationConfiguration.Output.WriteLine(
             $"{folder} contains {name}, restored from {backup.Title}. All former voters are locked out.\nNext:\n"
                 + string.Join('\n', steps.Select((step, index) => $"  {index + 1}. {step}")));
         return 0;

@@ -90,19 +90,19 @@ internal static class StatusCommand
 
         if (fleet is not null && BackupKeepCommand.LastFailure(fleet.Profile) is { } failure)
         {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync($"nexaloak: {UpProgress.Printable(failure)}");
+            arguments.InvocationConfiguration.Error.WriteLine($"nexaloak: {UpProgress.Printable(failure)}");
         }
 
         TextWriter output = arguments.InvocationConfiguration.Output;
         if (arguments.GetValue(LocalNode.Json))
         {
-            await output.WriteLineAsync(JsonSerializer.Serialize(status, Indented.NodeStatus));
+            output.WriteLine(JsonSerializer.Serialize(status, Indented.NodeStatus));
         }
         else
         {
             IReadOnlyList<string> lines = new StatusText(status, DateTimeOffset.UtcNow, Width()).Lines(arguments.GetValue(Verbose));
-            await output.WriteLineAsync(Colour(lines[0], status.Verdict?.Level));
-            await output.WriteLineAsync(string.Join(Environment.NewLine, lines.Skip(1)));
+            output.WriteLine(Colour(lines[0], status.Verdict?.Level));
+            output.WriteLine(string.Join(Environment.NewLine, lines.Skip(1)));
         }
 
         return status.Picture?.Fresh ?? status.Leader is not null ? 0 : Old;

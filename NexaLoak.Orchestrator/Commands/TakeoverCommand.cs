@@ -41,7 +41,7 @@ internal static class TakeoverCommand
             throw new OperatorException($"{voter} does not lead yet. {obstacle} See 'journalctl -u nexaloak' there.");
         }
 
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(
+        arguments.InvocationConfiguration.Output.WriteLine(
             $"""
             {voter} has taken over, and is now the voter.
             {warning}

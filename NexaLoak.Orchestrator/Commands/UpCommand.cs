@@ -267,7 +267,7 @@ internal static class UpCommand
 
         if (plan.NeedsCertificate && !arguments.GetValue(Agree) && !await AskConsentAsync(cancellationToken))
         {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync(
+            arguments.InvocationConfiguration.Error.WriteLine(
                 $"nexaloak: The certificate requires that you accept Let's Encrypt's terms, {Terms}. Add --agree if you do."
             );
             return NoConsent;
@@ -385,7 +385,7 @@ internal static class UpCommand
             return false;
         }
 
-        await Console.Error.WriteAsync($"Do you accept Let's Encrypt's terms, {Terms}? [y/N] ");
+        Console.Error.Write($"Do you accept Let's Encrypt's terms, {Terms}? [y/N] ");
         return (await Console.In.ReadLineAsync(cancellationToken))?.Trim().ToLowerInvariant() is "y" or "yes";
     }
 

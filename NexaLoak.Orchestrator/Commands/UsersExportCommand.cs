@@ -44,7 +44,7 @@ internal static class UsersExportCommand
         byte[] content = await node.GetBytesAsync($"{ApiV2.Prefix}/user-exports/{(isCsv ? "csv" : "json")}", cancellationToken);
         if (file is "-" or "/dev/stdout")
         {
-            await arguments.InvocationConfiguration.Output.WriteAsync(Encoding.UTF8.GetString(content));
+            arguments.InvocationConfiguration.Output.Write(Encoding.UTF8.GetString(content));
             return 0;
         }
 
@@ -57,9 +57,7 @@ internal static class UsersExportCommand
             throw new OperatorException($"Cannot write {file}: {error.Message} Choose another path.", error);
         }
 
-        await arguments.InvocationConfiguration.Error.WriteLineAsync(
-            $"Exported the users to {file}. It has their credentials, so keep it private."
-        );
+        arguments.InvocationConfiguration.Error.WriteLine($"Exported the users to {file}. It has their credentials, so keep it private.");
         return 0;
     }
 }

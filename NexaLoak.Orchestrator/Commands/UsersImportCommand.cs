@@ -75,16 +75,16 @@ internal static class UsersImportCommand
         {
             JsonObject json = JsonNode.Parse(response)!.AsObject();
             json.Insert(0, "message", summary);
-            await output.WriteLineAsync(json.ToJsonString());
+            output.WriteLine(json.ToJsonString());
         }
         else
         {
             foreach (string line in import.Users.Select(ImportReport.Describe).Concat(import.Warnings))
             {
-                await (arguments.GetValue(DryRun) ? output : errors).WriteLineAsync(line);
+                (arguments.GetValue(DryRun) ? output : errors).WriteLine(line);
             }
 
-            await output.WriteLineAsync(summary);
+            output.WriteLine(summary);
         }
 
         return import.Complete ? 0 : Incomplete;

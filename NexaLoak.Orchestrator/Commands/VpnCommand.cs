@@ -131,11 +131,11 @@ internal static class VpnCommand
         using OperatorClient node = LocalNode.Connect(arguments);
         bool isOperators = arguments.GetValue(Operator);
         string text = await node.GetAsync(isOperators ? "vpn/document" : "vpn", cancellationToken);
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(text.TrimEnd('\n'));
+        arguments.InvocationConfiguration.Output.WriteLine(text.TrimEnd('\n'));
         string refusal = isOperators ? "" : await node.GetAsync("vpn/refusal", cancellationToken);
         if (refusal.Length > 0)
         {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync($"nexaloak: {refusal}");
+            arguments.InvocationConfiguration.Error.WriteLine($"nexaloak: {refusal}");
         }
 
         return 0;

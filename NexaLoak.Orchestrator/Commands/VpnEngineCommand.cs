@@ -115,7 +115,7 @@ internal static class VpnEngineCommand
             .. ImpactOptions.ToParameters(arguments),
         ];
         using OperatorClient node = LocalNode.Connect(arguments, EngineInstaller.DownloadTimeout + TimeSpan.FromMinutes(2));
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(
+        arguments.InvocationConfiguration.Output.WriteLine(
             isRelease
                 ? await node.PostAsync(V1Url.Of("engine/release", fields), "", cancellationToken)
                 : await node.PostFileAsync(V1Url.Of("engine/file", fields), source, cancellationToken)

@@ -106,12 +106,12 @@ internal static class VpnRolloutCommand
             bool hasSucceeded = isOver && !isUnchanged && rollout.RolledBack is null;
             if (hasSucceeded && pending is not null)
             {
-                await arguments.InvocationConfiguration.Output.WriteLineAsync($"Rolled out {pending.Change}.");
+                arguments.InvocationConfiguration.Output.WriteLine($"Rolled out {pending.Change}.");
             }
 
             if (text != last)
             {
-                await arguments.InvocationConfiguration.Output.WriteLineAsync(last = text);
+                arguments.InvocationConfiguration.Output.WriteLine(last = text);
             }
 
             if (!rollout.Stale)

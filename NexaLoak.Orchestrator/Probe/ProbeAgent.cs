@@ -66,12 +66,12 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         foreach (ReachSight sight in round.Sights)
         {
             string evidence = sight.Evidence.Length > 0 ? $": {sight.Evidence}" : "";
-            await output.WriteLineAsync($"{sight.Node}  {sight.Address}  {Ban.Word(sight.Reach)}{evidence}");
+            output.WriteLine($"{sight.Node}  {sight.Address}  {Ban.Word(sight.Reach)}{evidence}");
         }
 
         if (round.Control == ReachClass.Dark)
         {
-            await output.WriteLineAsync("No control target answers. This network is shut down, or the fleet needs other 'controls'.");
+            output.WriteLine("No control target answers. This network is shut down, or the fleet needs other 'controls'.");
         }
 
         round.Warnings = await FindWarningsAsync(round.Sights, isNameNew: Page.Name != lastName, cancellationToken);
@@ -105,7 +105,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
             if (await _speed.IsThrottledAsync(_known[server], Page, cancellationToken))
             {
                 warnings.ThrottledServers.Add(server);
-                await output.WriteLineAsync($"{server} appears throttled: downloads stay below {SpeedCheck.MinKilobytesPerSecond} KiB/s.");
+                output.WriteLine($"{server} appears throttled: downloads stay below {SpeedCheck.MinKilobytesPerSecond} KiB/s.");
             }
         }
 
@@ -113,7 +113,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         if (reached.Length > 0 && !isNameNew && await _names.IsPoisonedAsync(Page.Name, _known.Values, cancellationToken))
         {
             warnings.PoisonedName = Page.Name;
-            await output.WriteLineAsync($"{Page.Name} appears poisoned: DNS here gives none of the servers' addresses.");
+            output.WriteLine($"{Page.Name} appears poisoned: DNS here gives none of the servers' addresses.");
         }
 
         return warnings;
@@ -149,7 +149,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         _channel.ReservePort = lists.GroupBy(work => (int)work.ReservePort).MaxBy(same => same.Count())?.Key ?? _channel.ReservePort;
         if (lists.Count > 0 && lists.TrueForAll(work => work.IsRestricted))
         {
-            await output.WriteLineAsync(
+            output.WriteLine(
                 "No server accepted this probe's signature. Check this computer's clock, "
                 + $"or create a new token with 'nexaloak bans probes add {token.Name}'.");
         }
@@ -187,7 +187,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         }
         catch (SocketException error)
         {
-            await output.WriteLineAsync($"Cannot resolve {name}: {error.Message}");
+            output.WriteLine($"Cannot resolve {name}: {error.Message}");
             return [];
         }
     }

@@ -30,7 +30,7 @@ internal static partial class DashboardTunnel
         (Uri link, IPEndPoint? target) = await CreateLinkAsync(session, server, options, cancellationToken);
         if (target is null || session.Target.IsLocal)
         {
-            await PrintAsync(link.AbsoluteUri, target is null ? $"\n{QrPicture.Draw(link.AbsoluteUri)}" : "");
+            Print(link.AbsoluteUri, target is null ? $"\n{QrPicture.Draw(link.AbsoluteUri)}" : "");
             return 0;
         }
 
@@ -42,7 +42,7 @@ internal static partial class DashboardTunnel
         }
 
         await CheckAsync(local, server, cancellationToken);
-        await PrintAsync($"http://{local}/{link.Fragment}", $"\nThe SSH tunnel to {server} stays open until you press Ctrl-C.");
+        Print($"http://{local}/{link.Fragment}", $"\nThe SSH tunnel to {server} stays open until you press Ctrl-C.");
         using var open = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task work = whileOpen(open.Token);
         await session.WaitForEndAsync(cancellationToken);
@@ -58,8 +58,8 @@ internal static partial class DashboardTunnel
 
         throw OperatorException.Unavailable($"The SSH tunnel to {server} has closed. Run 'nexaloak dashboard' again.");
 
-        Task PrintAsync(string url, string note = "") =>
-            output.WriteLineAsync(wantsJson ? ToJson(url, tunnelTarget: null) : $"Open this link. {Validity}:\n  {url}{note}");
+        void Print(string url, string note = "") =>
+            output.WriteLine(wantsJson ? ToJson(url, tunnelTarget: null) : $"Open this link. {Validity}:\n  {url}{note}");
     }
 
     /// <summary>The output of <c>--json</c>. With a tunnel target, the link works only through a tunnel to that address.</summary>

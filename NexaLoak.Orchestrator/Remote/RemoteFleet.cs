@@ -91,7 +91,7 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
                     ? $"It has left the fleet. If it was compromised, run 'nexaloak servers remove {server} --seized' here, so that no "
                         + $"command goes to it. Otherwise delete it from {profile.FilePath}."
                     : message;
-            await warnings.WriteLineAsync($"nexaloak: using {best.Server.Name} instead of {server}. {reason}");
+            warnings.WriteLine($"nexaloak: using {best.Server.Name} instead of {server}. {reason}");
         }
 
         if (FollowsMoves && best.IsCurrent)
@@ -189,7 +189,7 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            await warnings.WriteLineAsync($"nexaloak: cannot remember to try {server} first: {error.Message}");
+            warnings.WriteLine($"nexaloak: cannot remember to try {server} first: {error.Message}");
         }
     }
 }

@@ -33,8 +33,8 @@ public sealed class JsonCommands<TCommand, TReply>
         ArgumentNullException.ThrowIfNull(json);
         JsonContract.Require(json, typeof(TCommand), typeof(TReply));
         JsonSerializerOptions hardened = JsonContract.Harden(json);
-        _command = (JsonTypeInfo<TCommand>)hardened.GetTypeInfo(typeof(TCommand));
-        _reply = (JsonTypeInfo<TReply>)hardened.GetTypeInfo(typeof(TReply));
+        _command = hardened.GetTypeInfo<TCommand>();
+        _reply = hardened.GetTypeInfo<TReply>();
     }
 
     /// <summary>The bytes to propose.</summary>

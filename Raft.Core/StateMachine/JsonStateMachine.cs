@@ -54,11 +54,11 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
         JsonSerializerOptions lenient = JsonContract.Harden(json);
         var strict = new JsonSerializerOptions(lenient) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
         strict.MakeReadOnly();
-        _stateType = (JsonTypeInfo<TState>)lenient.GetTypeInfo(typeof(TState));
+        _stateType = lenient.GetTypeInfo<TState>();
         _shape = StateShape.Of(_stateType);
         _reader = new(initial, _stateType, problem => _observer?.OnProblem(problem));
-        _lenientCommand = (JsonTypeInfo<TCommand>)lenient.GetTypeInfo(typeof(TCommand));
-        _strictCommand = (JsonTypeInfo<TCommand>)strict.GetTypeInfo(typeof(TCommand));
+        _lenientCommand = lenient.GetTypeInfo<TCommand>();
+        _strictCommand = strict.GetTypeInfo<TCommand>();
     }
 
     /// <summary>The state that this node has applied. It may be stale: see <see cref="ReadAsync"/>.</summary>
@@ -171,7 +171,7 @@ public abstract class JsonStateMachine<TState, TCommand, TReply>
 
     /// <inheritdoc/>
     TypedChecksums IImmutableState.CreateChecksums() =>
-        new(() => _state, _stateType, _stateType.Options.GetTypeInfo(typeof(TReply)))
+        new(() => _state, _stateType, _stateType.Options.GetTypeInfo<TReply>())
         {
             IsMutable = _shape.IsMutable,
             Enums = EnumNumbering.Of(_stateType.Options, typeof(TState), typeof(TCommand), typeof(TReply)),

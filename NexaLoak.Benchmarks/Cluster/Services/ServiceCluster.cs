@@ -79,7 +79,8 @@ internal sealed class ServiceCluster(Service service, int keys, string[] urls, S
         catch (Exception error) when (error is IOException or SocketException or HttpRequestException)
         {
             // The connections of a process close before its exit code is known.
-            await Task.WhenAny([Task.Delay(TimeSpan.FromSeconds(1)), .. servers.Select(static server => server.Exited)]);
+            Task exited = Task.WhenAny(servers.Select(static server => server.Exited));
+            await exited.WaitAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
         finally

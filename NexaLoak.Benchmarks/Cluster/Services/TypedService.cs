@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Own.Node;
 using NexaLoak.Benchmarks.Cluster.Workload;

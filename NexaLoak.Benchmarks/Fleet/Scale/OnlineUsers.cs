@@ -30,7 +30,7 @@ internal static class OnlineUsers
             catch (RpcException error) when (!end.IsCancellationRequested)
             {
                 // A voter ends its sessions during an election.
-                await Console.Error.WriteLineAsync($"Reconnecting to {voter}: {RpcErrors.Describe(error)}");
+                Console.Error.WriteLine($"Reconnecting to {voter}: {RpcErrors.Describe(error)}");
             }
         }
     }

@@ -79,7 +79,7 @@ internal static class CertificateFileCommands
             }
 
             await units.InstallAsync(cancellationToken);
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(
+            arguments.InvocationConfiguration.Output.WriteLine(
                 $"{Describe(result)}\n{units.Name}.service imports {pair.ChainFile} after each renewal."
             );
         }

@@ -119,7 +119,7 @@ internal static class BulkUsersCommand
         await UserOptions.ExplainExpiryAsync(arguments, Confirmation.WarnOnly);
         if (arguments.GetValue(DryRun) || preview.Changed == 0)
         {
-            await PrintAsync(preview);
+            Print(preview);
             return 0;
         }
 
@@ -134,16 +134,16 @@ internal static class BulkUsersCommand
         }
         else if (!arguments.GetValue(Confirmation.Yes))
         {
-            await PrintAsync(preview);
-            await arguments.InvocationConfiguration.Error.WriteLineAsync("nexaloak: Nothing was changed. To apply this, add --yes.");
+            Print(preview);
+            arguments.InvocationConfiguration.Error.WriteLine("nexaloak: Nothing was changed. To apply this, add --yes.");
             return NotConfirmed;
         }
 
-        await PrintAsync(await node.CallAsync(UserOperations.Bulk, request with { Selection = preview.Selection }, cancellationToken));
+        Print(await node.CallAsync(UserOperations.Bulk, request with { Selection = preview.Selection }, cancellationToken));
         return 0;
 
-        Task PrintAsync(BulkUsersResponse result) =>
-            arguments.InvocationConfiguration.Output.WriteLineAsync(
+        void Print(BulkUsersResponse result) =>
+            arguments.InvocationConfiguration.Output.WriteLine(
                 node.WantsJson
                     ? JsonSerializer.Serialize(result, OperationMessages.ForClient(UserOperations.Bulk.ResponseType!))
                     : UserAdministrationText.Bulk(result)

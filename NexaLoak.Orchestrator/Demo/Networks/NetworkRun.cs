@@ -67,7 +67,7 @@ internal sealed class NetworkRun(INetworkScenario scenario, TimeSpan length, boo
         {
             foreach (string line in fleet.Servers.SelectMany(server => server.LastLines.Select(line => $"{server.Name}: {line}")))
             {
-                await Console.Error.WriteLineAsync(line);
+                Console.Error.WriteLine(line);
             }
 
             throw;

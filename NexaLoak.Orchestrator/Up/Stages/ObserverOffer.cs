@@ -58,7 +58,7 @@ internal static class ObserverOffer
         );
         while (!Console.IsInputRedirected && !Console.IsOutputRedirected)
         {
-            await Console.Error.WriteAsync("To use Globalping now, type the country's code, such as IR. Otherwise press Enter: ");
+            Console.Error.Write("To use Globalping now, type the country's code, such as IR. Otherwise press Enter: ");
             string answer = (await Console.In.ReadLineAsync(cancellationToken))?.Trim() ?? "";
 
             // Whoever types "no" does not mean Norway.

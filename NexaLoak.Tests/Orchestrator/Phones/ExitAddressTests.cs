@@ -46,7 +46,7 @@ internal sealed class ExitAddressTests() : PhoneFixture(servers: 3)
             && flow.Remote.Equals(server)
             && (probe.TrySetResult(flow) || probe.Task.Result == flow)
         );
-        await Task.WhenAny(probe.Task, Task.Delay(5 * Pause));
+        await ((Task)probe.Task).WaitAsync(5 * Pause).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return !probe.TrySetResult(null);
     }
 }

@@ -195,7 +195,7 @@ public sealed class EngineLimitTests
                 {
                     engine.Revoke(1);
                     Assert.That(await SizedReplies.TryGetAsync(other), Is.True);
-                    await Task.WhenAny(request, Task.Delay(DevicePresence.Interval));
+                    await ((Task)request).WaitAsync(DevicePresence.Interval).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 }
 
                 return !await request;

@@ -51,8 +51,9 @@ public sealed class HysteriaLimitTests
         await engine.Running.FollowAsync(LimitedEngine.Users.Remove(["u1"]), CancellationToken.None);
 
         // The app notices only after its idle timeout.
-        while (await Task.WhenAny(download, Task.Delay(TimeSpan.FromSeconds(1))) != download)
+        while (!download.IsCompleted)
         {
+            await Task.Delay(TimeSpan.FromSeconds(1));
             Assert.That(await SizedReplies.TryGetAsync(neighbor), Is.True);
         }
 

@@ -50,8 +50,8 @@ internal sealed class CheckCommandTests
     public void Json_has_the_findings_and_a_last_line_that_sums_up()
     {
         (int code, string[] output, _) = Check(["1-2 a 1", "3-4 a 2", "5-6 r [2]"], "--json");
-        JsonElement finding = JsonDocument.Parse(output.Single(line => line.Contains("\"finding\"", StringComparison.Ordinal))).RootElement;
-        JsonElement sum = JsonDocument.Parse(output[^1]).RootElement;
+        JsonElement finding = JsonElement.Parse(output.Single(line => line.Contains("\"finding\"", StringComparison.Ordinal)));
+        JsonElement sum = JsonElement.Parse(output[^1]);
 
         Assert.That(code, Is.EqualTo(1));
         Assert.That(

@@ -203,7 +203,7 @@ internal sealed class ProtocolTraceTests
 
     private static JsonElement Event(string line)
     {
-        JsonElement root = JsonDocument.Parse(line).RootElement;
+        JsonElement root = JsonElement.Parse(line);
         Assert.That(root.GetProperty("tag").GetString(), Is.EqualTo("trace"));
         return root.GetProperty("event");
     }

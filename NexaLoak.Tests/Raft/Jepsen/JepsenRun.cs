@@ -29,7 +29,7 @@ internal sealed class JepsenRun : IDisposable
     {
         ProgramResult ended = await _run.WaitAsync(Limit);
         Assert.That(ended.Output, Has.Count.EqualTo(1), ended.AllText);
-        return (ended.ExitCode, JsonDocument.Parse(ended.Output[0]).RootElement);
+        return (ended.ExitCode, JsonElement.Parse(ended.Output[0]));
     }
 
     /// <summary>Waits for the end, which must be a valid verdict, and returns the result.</summary>

@@ -53,7 +53,7 @@ internal sealed class RunNetworkTests
         (code, output) = await RunUnprivilegedAsync(folder, "--time", "1s");
         Assert.That(code, Is.Zero, output);
         Assert.That(output, Does.StartWith("Network: loopback (no network namespaces here: no network namespace can be made"));
-        JsonElement network = JsonDocument.Parse(File.ReadAllText(Path.Combine(folder, "results.json"))).RootElement.GetProperty("network");
+        JsonElement network = JsonElement.Parse(File.ReadAllText(Path.Combine(folder, "results.json"))).GetProperty("network");
         Assert.That(network.GetProperty("kind").GetString(), Is.EqualTo("loopback"));
         Assert.That(network.GetProperty("link_faults").ToString(), Does.Contain("slow").And.Not.Contain("lossy"));
     }

@@ -57,7 +57,7 @@ internal sealed class ServedNode : IDisposable
     public async Task<(int Code, JsonElement Answer)> GetAsync(string path)
     {
         using HttpResponseMessage response = await _http.GetAsync(new Uri(path, UriKind.Relative));
-        return ((int)response.StatusCode, JsonDocument.Parse(await response.Content.ReadAsStringAsync()).RootElement);
+        return ((int)response.StatusCode, JsonElement.Parse(await response.Content.ReadAsStringAsync()));
     }
 
     public async Task<(int Code, JsonElement Answer)> PostAsync(string path, string body)

@@ -42,7 +42,7 @@ internal sealed class TimeZoneTests
     public void Only_a_missing_offset_is_added(string command, string? expected)
     {
         UseZone(Berlin);
-        MissingOffsets offsets = MissingOffsets.For(JsonContract.Harden(JsonSerializerOptions.Default).GetTypeInfo(typeof(Order)))!;
+        MissingOffsets offsets = MissingOffsets.For(JsonContract.Harden(JsonSerializerOptions.Default).GetTypeInfo<Order>())!;
         Assert.That(
             offsets.Add(Encoding.UTF8.GetBytes(command)) is { } added ? Encoding.UTF8.GetString(added) : null,
             Is.EqualTo(expected)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Json;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Samples;

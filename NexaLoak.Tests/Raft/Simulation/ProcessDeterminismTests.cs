@@ -42,7 +42,7 @@ internal sealed class ProcessDeterminismTests
             string output = await process.StandardOutput.ReadToEndAsync(patience.Token);
             await process.WaitForExitAsync(patience.Token);
             Assert.That(process.ExitCode, Is.Zero, output);
-            return JsonDocument.Parse(output.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]).RootElement;
+            return JsonElement.Parse(output.Split('\n', StringSplitOptions.RemoveEmptyEntries)[^1]);
         }
         finally
         {

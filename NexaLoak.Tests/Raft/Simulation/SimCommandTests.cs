@@ -16,7 +16,7 @@ internal sealed class SimCommandTests
     public void The_last_line_of_json_sums_up_and_zero_means_no_failure()
     {
         (int code, string[] lines) = Run("sim", "--seeds", "3", "--start", "5", "--virtual", "2s", "--json");
-        JsonElement sum = JsonDocument.Parse(lines[^1]).RootElement;
+        JsonElement sum = JsonElement.Parse(lines[^1]);
         Assert.That(code, Is.Zero);
         Assert.That((sum.GetProperty("seeds").GetInt64(), sum.GetProperty("failures").GetInt64()), Is.EqualTo((3L, 0L)));
         Assert.That(sum.GetProperty("steps").GetInt64(), Is.Positive);
@@ -47,7 +47,7 @@ internal sealed class SimCommandTests
         (int code, _) = Run("sim", "--replay", "5", "--virtual", "1s", "--trace", file);
         string[] lines = File.ReadAllLines(file);
         Assert.That(code, Is.Zero);
-        Assert.That(JsonDocument.Parse(lines[0]).RootElement.GetProperty("event").GetProperty("name").GetString(), Is.EqualTo("InitState"));
+        Assert.That(JsonElement.Parse(lines[0]).GetProperty("event").GetProperty("name").GetString(), Is.EqualTo("InitState"));
         Assert.That(lines, Has.Some.Contains("\"name\":\"BecomeLeader\""));
     }
 
@@ -147,7 +147,7 @@ internal sealed class SimCommandTests
         (int code, string[] lines) = Run("mutants", "--json");
         Assert.That(code, Is.Zero);
         Assert.That(lines, Has.Length.GreaterThanOrEqualTo(10));
-        Assert.That(JsonDocument.Parse(lines[0]).RootElement.GetProperty("name").GetString(), Is.Not.Empty);
+        Assert.That(JsonElement.Parse(lines[0]).GetProperty("name").GetString(), Is.Not.Empty);
     }
 
     private static RootCommand Root() => new() { SimCommand.Create(), MutantsCommand.Create() };

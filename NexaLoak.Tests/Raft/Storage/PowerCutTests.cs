@@ -29,7 +29,7 @@ public sealed class PowerCutTests
     {
         (int code, string[] lines) = await RunAsync("--cuts", "6", "--file-system", fileSystem, "--json");
         Assert.That(code, Is.Zero, string.Join('\n', lines));
-        JsonElement sum = JsonDocument.Parse(lines[^1]).RootElement;
+        JsonElement sum = JsonElement.Parse(lines[^1]);
         Assert.That((sum.GetProperty("cuts").GetInt32(), sum.GetProperty("while_running").GetInt32()), Is.EqualTo((6, 3)));
         Assert.That(sum.GetProperty("failures_told").GetInt32(), Is.EqualTo(3), "each time the process said which file failed");
         Assert.That(sum.GetProperty("durable").GetInt32(), Is.GreaterThan(0));

@@ -384,7 +384,7 @@ public sealed class StorageCommandTests
     private static (int Code, JsonElement[] Lines) RunJson(string command, string folder, params string[] options)
     {
         (int code, string[] lines) = Run(command, folder, [.. options, "--json"]);
-        return (code, [.. lines.Select(line => JsonDocument.Parse(line).RootElement)]);
+        return (code, [.. lines.Select(line => JsonElement.Parse(line))]);
     }
 
     private static void Refused(string folder, string why)

@@ -97,7 +97,8 @@ internal sealed class ProcessGroup : IAsyncDisposable
     {
         _isStopping = true;
         Signal(Signals.RequestEnd);
-        return await Task.WhenAny(_ended, Task.Delay(limit)).ConfigureAwait(false) == _ended;
+        await _ended.WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return _ended.IsCompleted;
     }
 
     /// <summary>Sends SIGKILL, and returns when all processes have ended and their output has been read. Idempotent.</summary>
@@ -154,7 +155,7 @@ internal sealed class ProcessGroup : IAsyncDisposable
         await _guard.WaitForExitAsync().ConfigureAwait(false);
 
         // A daemon that has left the group may keep the output open.
-        await Task.WhenAny(_first.WaitForExitAsync(), Task.Delay(OutputLimit)).ConfigureAwait(false);
+        await _first.WaitForExitAsync().WaitAsync(OutputLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         ExitCode = code;
         Close(_guard.StandardInput, _guard.StandardOutput, _guard.StandardError, _guard, _first.StandardInput, _first);
 

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NUnit.Framework;
 

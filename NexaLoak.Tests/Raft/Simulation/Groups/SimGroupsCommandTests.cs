@@ -12,7 +12,7 @@ internal sealed class SimGroupsCommandTests
     public void The_last_line_of_json_sums_up_and_zero_means_no_failure()
     {
         (int code, string[] lines) = Run("sim", "--groups", "3", "--seeds", "2", "--virtual", "2s", "--json");
-        JsonElement sum = JsonDocument.Parse(lines[^1]).RootElement;
+        JsonElement sum = JsonElement.Parse(lines[^1]);
         Assert.That(code, Is.Zero);
         Assert.That((sum.GetProperty("seeds").GetInt64(), sum.GetProperty("failures").GetInt64()), Is.EqualTo((2L, 0L)));
     }

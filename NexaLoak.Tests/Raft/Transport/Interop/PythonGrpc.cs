@@ -23,7 +23,7 @@ internal sealed class PythonGrpc(ProgramRun run) : IDisposable
     {
         string? line = await run.ReadLineAsync();
         Assert.That(line, Is.Not.Null, () => $"the script ended: {run.ErrorText}");
-        return JsonDocument.Parse(line!).RootElement;
+        return JsonElement.Parse(line!);
     }
 
     public void Dispose() => run.Dispose();
