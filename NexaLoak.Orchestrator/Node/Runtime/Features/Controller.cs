@@ -84,7 +84,17 @@ internal abstract partial class Controller(TimeProvider time, ILogger logger) : 
     }
 
     /// <inheritdoc/>
-    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => RunAsync(stoppingToken);
+    protected sealed override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        try
+        {
+            await RunAsync(stoppingToken);
+        }
+        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
+        {
+            // The host would take this for a failure unless the whole node is stopping.
+        }
+    }
 
     /// <summary>Does one pass.</summary>
     /// <param name="cancellationToken">Cancelled when the run ends, for whatever reason.</param>
