@@ -1,3 +1,4 @@
+using BenchmarkDotNet.Configs;
 using BenchmarkDotNet.Running;
 using NexaLoak.Benchmarks.Blocks;
 using NexaLoak.Benchmarks.Checking;
@@ -129,4 +130,6 @@ RunMicroBenchmarks(args);
 return 0;
 
 // On its own, so that the processes of the other benchmarks, which are this program too, do not load BenchmarkDotNet when they start.
-static void RunMicroBenchmarks(string[] args) => BenchmarkSwitcher.FromAssembly(typeof(CoreReplication).Assembly).Run(args);
+// BenchmarkDotNet compiles all referenced projects again, which can take longer than its default of two minutes.
+static void RunMicroBenchmarks(string[] args) => BenchmarkSwitcher.FromAssembly(typeof(CoreReplication).Assembly)
+    .Run(args, ManualConfig.Create(DefaultConfig.Instance).WithBuildTimeout(TimeSpan.FromMinutes(20)));
