@@ -141,6 +141,15 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         await node.StartAsync();
     }
 
+    /// <summary>Sets <c>detection.contactTimeoutMs</c> for each voter's next start.</summary>
+    public void SetContactTimeout(TimeSpan timeout)
+    {
+        foreach ((int voter, NodeConfiguration configuration) in _configurations.Index())
+        {
+            _configurations[voter] = configuration with { Detection = configuration.Detection with { ContactTimeout = timeout } };
+        }
+    }
+
     /// <summary>Stops all voters, and starts one for each address, as after an edit of <c>address</c>.</summary>
     public async Task RestartAtAsync(string[] addresses)
     {

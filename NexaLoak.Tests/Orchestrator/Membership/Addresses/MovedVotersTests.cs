@@ -55,6 +55,23 @@ internal sealed class MovedVotersTests
         Assert.That(fleet.State.Nodes["n3"].Address, Is.EqualTo("127.0.0.2"));
     }
 
+    [Test]
+    public async Task The_command_for_a_swap_waits_until_a_new_leader_misses_the_server_that_is_off()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 3);
+        await Eventually.Holds(() => fleet.State.ReachableVoters.Count() == 3, "the voters have reported their keys");
+        await fleet.CreateTokenAsync("before", "read");
+
+        // A new leader waits twice this. By default, it takes as long where calls to the silent address time out.
+        fleet.SetContactTimeout(TimeSpan.FromSeconds(10));
+        await fleet.RestartAtAsync(["127.0.0.1", "127.0.0.3"]);
+        await Eventually.Holds(() => fleet.State.Nodes.GetValueOrDefault("n2")?.Requested is not null, "n2 has reported its address");
+        using var client = new OperatorClient(fleet.Files.Data);
+        await client.CallAsync(AddressOperations.Set, new ServerAddressList([new("n2", "127.0.0.3"), new("n3", "127.0.0.2")]), default);
+
+        Assert.That(fleet.State.Nodes.Values.Select(node => node.Address), Is.EqualTo(["127.0.0.1", "127.0.0.3", "127.0.0.2"]));
+    }
+
     private static Task WaitForAsync(EmbeddedFleet fleet, string[] addresses)
     {
         var raft = fleet.Node.Services.GetRequiredService<IRaft>();

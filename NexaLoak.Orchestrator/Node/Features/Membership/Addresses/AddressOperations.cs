@@ -28,6 +28,10 @@ internal static class AddressOperations
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
+    // A server that is off gives up its address only once it counts as lost. With the default timers, a new leader needs 10 s for that,
+    // and then up to two rounds of verification, of 5 s each. The client waits 45 s.
+    private static readonly TimeSpan SwapTimeout = TimeSpan.FromSeconds(30);
+
     private static async Task<ServerAddressList> SetAsync(ServerAddressList request, RequestContext context)
     {
         if (request.Servers.Any(server => server is not { Name.Length: > 0, Address.Length: > 0 }))
@@ -63,7 +67,8 @@ internal static class AddressOperations
             throw NotVerified(fleet, unassigned);
         }
 
-        await requests.WaitAsync(now => Remaining(now).Length == 0, Timeout, context.Cancellation);
+        bool isSwap = servers.Any(server => fleet.NodeByAddress(server.Address) is { } owner && owner.Name != server.Name);
+        await requests.WaitAsync(now => Remaining(now).Length == 0, isSwap ? SwapTimeout : Timeout, context.Cancellation);
         if (Remaining(context.Fleet) is { Length: > 0 } failed)
         {
             await (needsRequest ? RequestAsync(failed.Select(server => new ServerAddress { Name = server.Name })) : Task.CompletedTask);
