@@ -6,10 +6,10 @@ internal static class ReleasedProgram
     private const int MissingCommit = 77;
 
     /// <summary>Returns the directory of the build. Skips the test in a clone that lacks the commit.</summary>
-    public static async Task<string> BuildAsync(string version)
+    public static async Task<string> BuildAsync(string version, params string[] options)
     {
         string script = Path.Combine(ReleasedVersions.Root, "build-program");
-        ProgramResult built = await ProgramRun.RunCommandAsync([script, version], limit: TimeSpan.FromMinutes(20));
+        ProgramResult built = await ProgramRun.RunCommandAsync([script, version, .. options], limit: TimeSpan.FromMinutes(20));
         Prerequisites.Require(built.ExitCode != MissingCommit, "git-history", $"This clone lacks commit {version}.");
         return built.Require($"building {version}").Trim();
     }
