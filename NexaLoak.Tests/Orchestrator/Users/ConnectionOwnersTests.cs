@@ -59,6 +59,23 @@ public sealed class ConnectionOwnersTests
     }
 
     [Test]
+    public void A_source_port_that_is_open_on_two_inbounds_names_neither()
+    {
+        ConnectionOwners owners = Owners();
+        EngineSocket second = Socket(1, port: 444) with { Inode = 2 };
+        owners.Update([On("ws")], [Socket(1)], default);
+        Assert.That(owners.Open.Single().Inbound, Is.EqualTo("ws"));
+
+        owners.Update([On("raw")], [Socket(1), second], default);
+        Assert.That(owners.Open.Single().Inbound, Is.Empty);
+
+        owners.Update([], [second], default);
+        Assert.That(owners.Open.Single().Inbound, Is.EqualTo("raw"));
+
+        static AccessEntry On(string inbound) => new(Entry(Anna, 1).Connection with { Inbound = inbound }, inbound, default);
+    }
+
+    [Test]
     public void A_forwarded_request_belongs_to_the_new_and_the_ownerless_sockets_of_its_inbound()
     {
         ConnectionOwners owners = Owners();
