@@ -19,7 +19,7 @@ internal sealed class ConnectionOwners(ListenerPorts ports)
     /// <summary>The connections of the fleet's users, as of the last update. Some may have ended since, or appear twice.</summary>
     public IEnumerable<UserConnection> Known => UsersOf(_sockets.Values);
 
-    /// <summary>Those that were open at the last update. A source that is open on several inbounds has none.</summary>
+    /// <summary>Those that were open at the last update. The inbound is unknown for a source that is open on several.</summary>
     public IEnumerable<UserConnection> Open =>
         UsersOf(_sockets.Values.Where(socket => socket.IsListed))
             .AggregateBy(one => one, one => one, (first, next) => first.Inbound == next.Inbound ? first : first with { Inbound = "" })
