@@ -96,6 +96,38 @@ internal sealed class FreezeTrackerTests
     }
 
     [Test]
+    public void A_pass_on_an_unknown_inbound_lets_no_later_probe_through()
+    {
+        Stall();
+        Probe(minutes: 10, Frozen, Free);
+
+        ProbeUnknown(minutes: 5, Free);
+
+        Assert.That(ProbeUnknown(minutes: 1, Frozen), Is.Zero);
+    }
+
+    [Test]
+    public void A_failure_on_an_unknown_inbound_refuses_no_later_probe()
+    {
+        Stall();
+        Probe(minutes: 10, Frozen, Free);
+
+        ProbeUnknown(minutes: 5, Frozen);
+
+        Assert.That(ProbeUnknown(minutes: 1, Free), Is.EqualTo(RoundsPerMinute));
+    }
+
+    [Test]
+    public void A_server_that_knows_no_inbounds_still_pads_seldom([Values(Frozen, Free)] int limit)
+    {
+        Stall();
+
+        ProbeUnknown(minutes: 60, limit);
+
+        Assert.That(_padded, Is.InRange(1, 25));
+    }
+
+    [Test]
     public void A_freeze_that_spreads_to_the_working_inbound_fails_its_probes_after_one_stall()
     {
         Stall();
@@ -161,6 +193,12 @@ internal sealed class FreezeTrackerTests
 
     private void Stall(int acknowledged = Frozen) =>
         _tracker.Update([new TcpConnection(new IPEndPoint(Phone, ++_port)) { Confirmed = (ulong)acknowledged }], _reported);
+
+    private int ProbeUnknown(int minutes, int limit)
+    {
+        _sharesInbound = true;
+        return Probe(minutes, limit)[0];
+    }
 
     // Probes each path in every round, and returns how often each has passed. A path freezes beyond its limit.
     private int[] Probe(int minutes, params int[] limits)

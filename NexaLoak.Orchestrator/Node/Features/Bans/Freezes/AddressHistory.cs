@@ -23,6 +23,9 @@ internal sealed class AddressHistory
     /// <summary>Whether all its known paths have passed a test that is still valid.</summary>
     public bool PassesEverywhere(TimeSpan now) => _paths.Count > 0 && _paths.Values.All(path => path.HasPassed && !path.IsTestDue(now));
 
+    /// <summary>Whether an inbound's results apply to its next probe. An unknown inbound may be any of the known ones.</summary>
+    public bool CanReuse(string inbound) => inbound.Length > 0 || _paths.Count == 1;
+
     public ProbeHistory On(string inbound) => _paths.GetValueOrDefault(inbound) ?? (_paths[inbound] = new ProbeHistory());
 
     /// <summary>Forgets old results, and returns whether anything is left to remember.</summary>

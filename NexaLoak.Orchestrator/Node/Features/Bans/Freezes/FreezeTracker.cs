@@ -92,7 +92,7 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
 
     /// <summary>The bytes to add to the answer to a probe; <c>null</c> if it gets no answer.</summary>
     /// <param name="source">The client's end of the connection that carries the probe.</param>
-    /// <param name="inbound">The tag of that connection's inbound.</param>
+    /// <param name="inbound">The tag of that connection's inbound; empty if it is unknown.</param>
     public int? BeginProbe(IPEndPoint source, string inbound)
     {
         string network = networks.Find(source.Address).Network;
@@ -103,7 +103,7 @@ internal sealed class FreezeTracker(INetworks networks, TimeProvider time)
             AddressHistory? client = shared > 0 ? Track(source.Address) : _clients.GetValueOrDefault(source.Address);
             ProbeHistory? path = client?.On(inbound);
             path?.LastProbe = (source, now);
-            if (path is not null && !path.IsTestDue(now))
+            if (path is not null && !path.IsTestDue(now) && client?.CanReuse(inbound) is true)
             {
                 return path.HasPassed ? 0 : null;
             }
