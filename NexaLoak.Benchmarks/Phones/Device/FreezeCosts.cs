@@ -15,7 +15,9 @@ internal static class FreezeCosts
 
     // By then, the servers reuse a failed test for as long as they ever will.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMinutes(4);
-    private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(5);
+
+    // Exactly 18 of Xray's rounds of probes. Otherwise the result would vary by a whole round, depending on when the measurement starts.
+    private static readonly TimeSpan IdleTime = TimeSpan.FromSeconds(18 * 17);
 
     /// <summary>Updates without the tunnel while all TCP freezes, and returns what the server has sent, with the TCP headers.</summary>
     public static async Task<double> UpdateKibibytesAsync(PhoneOptions options)
@@ -41,13 +43,13 @@ internal static class FreezeCosts
         Carrier carrier = options.Carrier with { Provider = FirstProvider + number };
         await using Phone phone = await Phone.StartAsync(options with { Carrier = carrier, Subscription = await fleet.AddUserAsync(user) });
         phone.Line.Firewall.Drop(flow => Block.FrozenPort.Matches(flow, IPAddress.None));
-        await RequirePagesAsync(phone, TimeSpan.FromMinutes(4));
+        await RequirePagesAsync(fleet, phone, TimeSpan.FromMinutes(4));
         await Task.Delay(SettlingTime);
 
         (long before, var clock) = (await ChargedAsync(), Stopwatch.StartNew());
         double line = await phone.MegabytesPerDayAsync(() => Task.Delay(IdleTime));
         double charged = (await ChargedAsync() - before) / 1e6 / clock.Elapsed.TotalDays;
-        await RequirePagesAsync(phone, TimeSpan.FromSeconds(15));
+        await RequirePagesAsync(fleet, phone, TimeSpan.FromSeconds(15));
         return (charged, line);
 
         async Task<long> ChargedAsync()
@@ -57,12 +59,15 @@ internal static class FreezeCosts
         }
     }
 
-    private static async Task RequirePagesAsync(Phone phone, TimeSpan limit)
+    private static async Task RequirePagesAsync(PhoneFleet fleet, Phone phone, TimeSpan limit)
     {
         ConcurrentQueue<string> results = [];
         if (double.IsInfinity(await Browsing.SecondsOfflineAsync(RequestAsync, TimeSpan.FromSeconds(3), limit)))
         {
-            throw new DemoException($"{phone.Options.App} loads no pages behind the freeze: {string.Join("; ", results.TakeLast(5))}");
+            IEnumerable<string> logs = fleet.Servers.Select(server => server.Host).Prepend(phone.Host).Select(host => host.LogTails);
+            throw new DemoException(
+                $"{phone.Options.App} loads no pages behind the freeze: {string.Join('\n', results.TakeLast(5).Concat(logs))}"
+            );
         }
 
         async Task<CommandResult> RequestAsync(int seconds)
