@@ -13,7 +13,7 @@ internal static class FreezeCosts
 {
     private const int FirstProvider = 60;
 
-    // By then, the servers reuse a failed test for as long as they ever will.
+    // By then, the servers reuse a failed test for at least four minutes, of at most five.
     private static readonly TimeSpan SettlingTime = TimeSpan.FromMinutes(4);
 
     // Exactly 18 of Xray's rounds of probes. Otherwise the result would vary by a whole round, depending on when the measurement starts.
@@ -43,6 +43,9 @@ internal static class FreezeCosts
         Carrier carrier = options.Carrier with { Provider = FirstProvider + number };
         await using Phone phone = await Phone.StartAsync(options with { Carrier = carrier, Subscription = await fleet.AddUserAsync(user) });
         phone.Line.Firewall.Drop(flow => Block.FrozenPort.Matches(flow, IPAddress.None));
+
+        // A new engine delays its first handshakes. The app may then start on a reserve, and return to port 443 without having stalled.
+        await phone.Host.UntilAsync(() => phone.RequestLargePageAsync(seconds: 5), page => !page.IsSuccess, "a page freezes");
         await RequirePagesAsync(fleet, phone, TimeSpan.FromMinutes(4));
         await Task.Delay(SettlingTime);
 
