@@ -7,7 +7,6 @@ namespace NexaLoak.Tests.Orchestrator.Phones;
 
 /// <summary>Sites see one address for a user, although three servers are equally far away.</summary>
 [Nightly]
-[Parallelizable(ParallelScope.All)]
 internal sealed class ExitAddressTests() : PhoneFixture(servers: 3)
 {
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(3);
