@@ -25,10 +25,25 @@ internal static class XrayFailover
             return AddPlain(routing, members, isFast);
         }
 
-        string[] outbounds = [.. members.Select((member, index) => routing.AddServer(member, $"{index + 1:00}"))];
+        string[] outbounds = [.. InStandbyOrder(members, mode).Select((member, index) => routing.AddServer(member, $"{index + 1:00}"))];
         string[] checks = XrayStandby.Add(routing, outbounds, alwaysProbed: isFast ? members.Count(member => !member.IsReserve) : 0);
         AddChain(routing, checks, outbounds[0]);
         return Observatory(checks, XrayStandby.ProbeUrl, isFast ? FastPause : StandbyPause);
+    }
+
+    /// <summary>
+    /// Moves a TCP reserve before the names, if they only repeat ordinary paths to its address. While that address answers, the block is
+    /// of the path, so each name would fail too, and cost a handshake in every round.
+    /// </summary>
+    public static IEnumerable<ClientServer> InStandbyOrder(IReadOnlyList<ClientServer> members, FailoverMode mode)
+    {
+        ILookup<bool, EntryPath> byIsName = members.Where(member => !member.IsReserve).ToLookup(member => member.IsByName, EntryPath.Of);
+        return mode == FailoverMode.Fast ? members : members.OrderBy(member => !PrecedesNames(member));
+
+        bool PrecedesNames(ClientServer member) =>
+            !member.IsByName && (!member.IsReserve || (!member.IsDatagram && NamesRepeat(member.Host)));
+
+        bool NamesRepeat(string address) => byIsName[true].All(name => byIsName[false].Contains(name with { Host = address }));
     }
 
     // Most apps do not report their core. Reserves need a standby, and an older core could not use a server that refuses it anyway.
