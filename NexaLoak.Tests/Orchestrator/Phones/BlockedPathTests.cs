@@ -99,11 +99,9 @@ internal sealed class BlockedPathTests(int servers) : PhoneFixture(servers)
 
         // An app probes its reserves at its start, so the block begins after a later round.
         double seconds = await Block.SecondsToSurviveAsync(phone, before: TimeSpan.FromSeconds(42), rules);
-        bool updates =
-            double.IsFinite(seconds)
-            && await phone.FetchAsync() is { IsSuccess: true } profile
-            && profile.Output.Contains("vless", StringComparison.Ordinal);
-        return new Outcome(rules, seconds, updates);
+        CommandResult? profile = double.IsFinite(seconds) ? await phone.FetchAsync() : null;
+        bool updates = profile is { IsSuccess: true } && profile.Output.Contains("vless", StringComparison.Ordinal);
+        return new Outcome(rules, seconds, updates, updates || profile is null ? "" : $"\n{profile.Errors}{phone.Host.LogTails}");
     }
 
     private static async Task<double> MeasureTrafficAsync(PhoneOptions options, bool isUsed)
@@ -116,10 +114,10 @@ internal sealed class BlockedPathTests(int servers) : PhoneFixture(servers)
         return await phone.MegabytesPerDayAsync(() => isUsed ? phone.BrowseAsync(2 * minute, pause: minute) : Task.Delay(2 * minute));
     }
 
-    private sealed record Outcome(Block[] Rules, double Seconds, bool Updates)
+    private sealed record Outcome(Block[] Rules, double Seconds, bool Updates, string UpdateErrors)
     {
         public override string ToString() =>
             $"{string.Join(" and ", Rules.Select(rule => rule.Title))} | {(double.IsFinite(Seconds) ? $"{Seconds:0} s" : "no page")}"
-            + $" | {(Updates ? "updated" : "not updated")}";
+            + $" | {(Updates ? "updated" : "not updated")}{UpdateErrors}";
     }
 }

@@ -15,7 +15,9 @@ internal sealed class SlowServerTests() : PhoneFixture(servers: 3)
 
         var ratios = await SlowFirstServer.MeasureAsync(Fleet, users, network: 0, SlowFirstServer.Faults[1].Line);
 
-        Assert.That(ratios.Select(app => app.After / app.Before), Is.All.LessThan(0.5));
-        Assert.That((await Fleet.CommandAsync("status")).Output, Does.Contain("n1 is slow for users in 100.0.0.0/16"));
+        string status = (await Fleet.CommandAsync("status")).Output;
+        string details = string.Join('\n', [.. Apps.Zip(ratios), status, .. Fleet.Servers.Select(server => server.Host.LogTails)]);
+        Assert.That(ratios.Select(app => app.After / app.Before), Is.All.LessThan(0.5), details);
+        Assert.That(status, Does.Contain("n1 is slow for users in 100.0.0.0/16"));
     }
 }
