@@ -6,6 +6,9 @@ namespace NexaLoak.Benchmarks.Phones.Device;
 /// <summary>A device behind a line of its own, on which a real core runs the first profile that its app has fetched.</summary>
 internal sealed class Phone : IAsyncDisposable
 {
+    // Below the range from which the kernel picks.
+    private int _lastSourcePort = 20_000;
+
     private Phone(PhoneOptions options, VirtualHost host)
     {
         (Options, Host) = (options, host);
@@ -46,11 +49,11 @@ internal sealed class Phone : IAsyncDisposable
         Host.RunAsync([.. Curl, "--max-time", $"{seconds}", .. arguments]);
 
     /// <summary>Requests a small page on a new connection. The output is the address that the site saw.</summary>
-    public Task<CommandResult> RequestPageAsync(int seconds) => RequestAsync(seconds, Options.Carrier.NextPage());
+    public Task<CommandResult> RequestPageAsync(int seconds) => RequestFromNewPortAsync(seconds, Options.Carrier.NextPage());
 
     /// <summary>Requests 100 kB on a new connection.</summary>
     public Task<CommandResult> RequestLargePageAsync(int seconds) =>
-        RequestAsync(seconds, "--output", "/dev/null", $"https://{Names.Ipv4Site}/bytes/100000");
+        RequestFromNewPortAsync(seconds, "--output", "/dev/null", $"https://{Names.Ipv4Site}/bytes/100000");
 
     /// <summary>Waits until a page loads, and returns the address that the site saw.</summary>
     public async Task<string> LoadPageAsync() =>
@@ -58,7 +61,7 @@ internal sealed class Phone : IAsyncDisposable
 
     /// <summary>Requests the subscription, through the tunnel once the core runs.</summary>
     public Task<CommandResult> FetchAsync() =>
-        RequestAsync(
+        RequestFromNewPortAsync(
             seconds: 20,
             "--compressed",
             "--user-agent",
@@ -93,6 +96,14 @@ internal sealed class Phone : IAsyncDisposable
     {
         await Host.DisposeAsync();
         await Line.DisposeAsync();
+    }
+
+    // The TUN devices of sing-box and mihomo tell connections apart by their source alone. If the kernel picks a recent port again for
+    // another site, the request hangs inside the phone, whatever the profile says. Each IP version needs a port.
+    private Task<CommandResult> RequestFromNewPortAsync(int seconds, params string[] arguments)
+    {
+        int last = Interlocked.Add(ref _lastSourcePort, 2);
+        return RequestAsync(seconds, ["--local-port", $"{last - 1}-{last}", .. arguments]);
     }
 
     private Line NewLine() => new(Options.Carrier.Router, Host.Network, Options.Carrier.NextSubnet(Options.Versions), Options.Quality);
