@@ -40,6 +40,13 @@ internal sealed record App(string Name, string UserAgent, string Core)
             Choose = links => PlainLink.ConfigFor(PlainLink.In(links, parameter).First()),
         };
 
+    /// <summary>Xray with a Vision link that leads to one address.</summary>
+    public static App VisionLinkTo(string address) =>
+        VisionLink with
+        {
+            Choose = links => PlainLink.ConfigFor(new UriBuilder(PlainLink.In(links, PlainLink.Vision).First()) { Host = address }.Uri),
+        };
+
     /// <summary>Starts the core with these environment variables, and waits until it takes traffic.</summary>
     /// <returns>The config's SOCKS port; <c>null</c> if traffic goes through a TUN device.</returns>
     public async Task<int?> StartAsync(VirtualHost host, string config, string[] variables)

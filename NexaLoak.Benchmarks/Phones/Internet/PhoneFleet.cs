@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using NexaLoak.Benchmarks.Phones.Device;
 using NexaLoak.Benchmarks.Phones.Network;
 
 namespace NexaLoak.Benchmarks.Phones.Internet;
@@ -44,7 +45,11 @@ internal sealed class PhoneFleet : IAsyncDisposable
         }
     }
 
-    /// <summary>Adds a user, and returns the URL of the subscription once every server lists all servers in it.</summary>
+    /// <summary>Adds a user, and returns the subscription's URL once every server lists all servers in it and serves the user.</summary>
+    /// <remarks>
+    /// A new engine gets further users only after its trial, and REALITY may delay handshakes in its first seconds. An app that
+    /// starts in that time may use another server than its first until its next probe.
+    /// </remarks>
     public async Task<Uri> AddUserAsync(string name)
     {
         string printed = (await CommandAsync("users", "add", name)).Require();
@@ -56,6 +61,9 @@ internal sealed class PhoneFleet : IAsyncDisposable
                 profile => _servers.Select(one => one.Subnet.Ipv4).Append("hysteria2").All(profile.Output.Contains),
                 $"the subscription at {server.Name} is complete"
             );
+
+            // It starts only once a page has loaded.
+            await using Phone phone = await Phone.StartAsync(new PhoneOptions(Carrier, App.VisionLinkTo(server.Subnet.Ipv4), new Uri(url)));
         }
 
         return new Uri(url);
