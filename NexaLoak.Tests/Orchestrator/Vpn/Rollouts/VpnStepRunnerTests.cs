@@ -91,7 +91,16 @@ public sealed class VpnStepRunnerTests : IDisposable
     {
         await ServeAsync(2);
         RolloutServer canary = _servers[0];
-        canary.Host.OnStart = _ => Task.FromResult(canary.Raft.LosesForwarded = true);
+        canary.Host.OnStart = configuration =>
+        {
+            // The call for the return to the stable revision may still be running when this test restores the link.
+            if (configuration != canary.Host.Starts[0])
+            {
+                canary.Raft.LosesForwarded = true;
+            }
+
+            return Task.CompletedTask;
+        };
         if (isCertificate)
         {
             canary.IsBroken = configuration => configuration != canary.Host.Starts[0];
