@@ -53,6 +53,7 @@ public sealed class ReleasedExamplesTests
 
     [Test]
     [Slow]
+    [Long]
     public async Task The_new_verbs_work_and_a_dry_run_removes_nothing()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();

@@ -49,6 +49,7 @@ public sealed class IdempotencyTests
     }
 
     [Test]
+    [Long]
     public async Task The_first_result_outlasts_the_audit_log_and_a_restart()
     {
         await _voters[0].V2Async("POST", "users", """{ "name": "bert" }""");

@@ -12,6 +12,7 @@ namespace NexaLoak.Tests.Orchestrator.Users;
 [Parallelizable(ParallelScope.All)]
 [UnsupportedOSPlatform("windows")]
 [Slow]
+[Long]
 public sealed class EngineLimitTests
 {
     private const string Vision = "xtls-rprx-vision";
@@ -92,7 +93,6 @@ public sealed class EngineLimitTests
     [TestCase("Xray", WebSocket, Upgrade, 1)]
     [TestCase("Xray", Xhttp + Trusting, ForwardedFor, 2)]
     [TestCase("Xray", Xhttp, "", 1)]
-    [Long]
     public async Task Users_behind_nginx_are_disconnected(string kind, string stream, string headers, int devices)
     {
         await using var engine = LimitedEngine.Of(Enum.Parse<EngineKind>(kind));
@@ -106,7 +106,6 @@ public sealed class EngineLimitTests
     [TestCase("V2Ray", true)]
     [TestCase("Xray", true)]
     [TestCase("Xray", false)]
-    [Long]
     public async Task Behind_a_TCP_proxy_devices_need_the_PROXY_protocol(string kind, bool sendsHeader)
     {
         await using var engine = LimitedEngine.Of(Enum.Parse<EngineKind>(kind));
@@ -177,7 +176,6 @@ public sealed class EngineLimitTests
     [TestCase("V2Ray", """ "network": "kcp" """)]
     [TestCase("V2Ray", """ "network": "quic" """)]
     [TestCase("Xray", """ "network": "kcp" """)]
-    [Long]
     public async Task A_connection_over_a_UDP_transport_ends_with_its_users_access(string kind, string stream)
     {
         await using var engine = LimitedEngine.Of(Enum.Parse<EngineKind>(kind));
@@ -206,7 +204,6 @@ public sealed class EngineLimitTests
     }
 
     [Test]
-    [Long]
     public async Task A_connection_to_a_Unix_socket_is_counted_but_continues()
     {
         await using var engine = LimitedEngine.Of(EngineKind.V2Ray);

@@ -12,6 +12,7 @@ namespace NexaLoak.Tests.Orchestrator.Users;
 [Platform("Linux")]
 [Parallelizable]
 [Slow]
+[Long]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class PurchaseYearTests
 {

@@ -142,6 +142,7 @@ public sealed class UserAdministrationTests
     }
 
     [Test]
+    [Long]
     public async Task A_lapsed_user_is_renewed_and_other_changes_say_that_they_do_not_help()
     {
         await SendAsync("POST", "users", """{ "name": "lapsed", "expiresText": "2020/1/1", "quotaText": "50GB" }""");
@@ -186,6 +187,7 @@ public sealed class UserAdministrationTests
     }
 
     [Test]
+    [Long]
     public async Task The_command_line_sells_renews_and_undoes_with_a_plan()
     {
         await RunAsync("plans add Monthly --duration 30d --quota 50GB --reset monthly --devices 2 --groups paid --on-hold");

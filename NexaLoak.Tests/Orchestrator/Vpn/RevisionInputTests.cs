@@ -6,6 +6,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn;
 
 /// <summary>A config's sealed values and geo files, through the command line and a real engine.</summary>
 [Slow]
+[Long]
 [Parallelizable]
 internal sealed class RevisionInputTests : VpnNodeTests
 {

@@ -9,6 +9,7 @@ namespace NexaLoak.Tests.Simulation.Blocks;
 
 /// <summary>Single blocks against three servers, with the observer that <c>up</c> sets up. All times are virtual.</summary>
 [Slow]
+[Long]
 internal sealed class GlobalpingRepairTests
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);

@@ -10,6 +10,7 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>Fixed seeds by default. FLEET_SEEDS, FLEET_START, FLEET_DAYS and FLEET_SERVERS select a campaign instead.</summary>
 [Slow]
+[Long]
 internal sealed class FleetSimulationTests
 {
     private const int FixedSeeds = 24;
@@ -70,7 +71,6 @@ internal sealed class FleetSimulationTests
     }
 
     [Test]
-    [Long]
     public void The_fleet_keeps_its_invariants_and_recovers()
     {
         (int? seeds, int? start, int? days, int? servers) = (
@@ -120,7 +120,6 @@ internal sealed class FleetSimulationTests
     }
 
     [Test]
-    [Long]
     public void A_broken_engine_is_not_accepted_just_after_a_restore([Values(1, 4)] int servers, [Values(0, 1)] int seconds)
     {
         var restore = new Fault(TimeSpan.FromHours(6), FaultKind.Restore, FaultTarget.Any, Pick: 0, TimeSpan.Zero, IsPermanent: false);
@@ -132,7 +131,6 @@ internal sealed class FleetSimulationTests
     }
 
     [Test]
-    [Long]
     public void The_operator_is_told_who_loses_the_URL_with_a_retired_name()
     {
         FleetResult result = RetireFirstName();
@@ -147,7 +145,6 @@ internal sealed class FleetSimulationTests
 
     /// <summary>None of the fixed seeds scales down on request.</summary>
     [Test]
-    [Long]
     public void The_operator_scales_down()
     {
         var fewer = new Fault(TimeSpan.FromDays(1), FaultKind.Scale, FaultTarget.Any, Pick: 0, TimeSpan.Zero, IsPermanent: false);
@@ -159,7 +156,6 @@ internal sealed class FleetSimulationTests
 
     /// <summary>The second voter is only cut off, and has a takeover record of its own to maintain.</summary>
     [Test]
-    [Long]
     public void Two_servers_take_over_from_each_other()
     {
         var first = new Fault(TimeSpan.FromHours(7), FaultKind.Takeover, FaultTarget.Any, 2_000, TimeSpan.FromHours(1), IsPermanent: false);
@@ -174,7 +170,6 @@ internal sealed class FleetSimulationTests
 
     /// <summary>The operator has moved the domain to another zone by editing only the voter's file.</summary>
     [Test]
-    [Long]
     public void A_voter_in_another_zone_learns_of_a_takeover()
     {
         var cut = new Fault(TimeSpan.FromHours(9), FaultKind.Takeover, FaultTarget.Any, 1_000, TimeSpan.FromHours(1), IsPermanent: false);
@@ -196,7 +191,6 @@ internal sealed class FleetSimulationTests
 
     /// <summary>The old voter cannot read the takeover record, and the address that it knows for its standby is now its own.</summary>
     [Test]
-    [Long]
     public void An_old_voter_finds_its_successor_after_a_swap_of_addresses()
     {
         var cut = new Fault(TimeSpan.FromHours(7), FaultKind.Takeover, FaultTarget.Any, 1_000, TimeSpan.FromHours(1), IsPermanent: false);
@@ -221,7 +215,6 @@ internal sealed class FleetSimulationTests
 
     /// <summary>Exit nodes restart, and repeat their last report to a fleet that was restored from an earlier backup.</summary>
     [Test]
-    [Long]
     public void A_report_that_a_restore_has_lost_counts_once()
     {
         var crash = new Fault(TimeSpan.FromHours(47), FaultKind.Crash, FaultTarget.Rented, 0, TimeSpan.FromMinutes(5), IsPermanent: false);
@@ -241,7 +234,6 @@ internal sealed class FleetSimulationTests
     }
 
     [Test]
-    [Long]
     public void A_seed_determines_the_run()
     {
         static FleetScenario Draw() => FleetScenario.Draw(seed: 1, days: 15, servers: 5);
@@ -253,7 +245,6 @@ internal sealed class FleetSimulationTests
     }
 
     [Test]
-    [Long]
     public void A_failure_shrinks_to_the_fault_that_causes_it()
     {
         FleetScenario drawn = FleetScenario.Draw(seed: 1, days: 6, servers: 6);

@@ -54,6 +54,7 @@ public sealed class ProfileRoutingTests
     [TestCase("sing-box", "STOP")]
     [TestCase("mihomo", "KILL")]
     [TestCase("mihomo", "STOP")]
+    [Long]
     public async Task A_profile_leaves_a_server_that_has_failed(string client, string signal)
     {
         Core core = Core.Require(client);
@@ -82,6 +83,7 @@ public sealed class ProfileRoutingTests
     [TestCase("xray")]
     [TestCase("sing-box")]
     [TestCase("mihomo")]
+    [Long]
     public async Task A_reserve_is_used_only_after_the_ordinary_server_has_failed(string client)
     {
         Core core = Core.Require(client);

@@ -53,6 +53,7 @@ internal sealed class RatedOrderTests
 
     [Test]
     [Slow]
+    [Long]
     public void A_near_server_takes_only_what_it_can_carry_and_daily_peaks_then_move_nobody()
     {
         // At the peak, its own users are a load of 40 %, and all users one of 160 %. Apps update hourly.

@@ -16,6 +16,7 @@ namespace NexaLoak.Tests.Orchestrator.Subscriptions.Site;
 /// <summary>The site of a real node, behind a real engine.</summary>
 [Parallelizable]
 [Slow]
+[Long]
 internal sealed class SiteNodeTests : VpnNodeTests
 {
     private const string Inbound = """
@@ -24,7 +25,6 @@ internal sealed class SiteNodeTests : VpnNodeTests
         """;
 
     [Test]
-    [Long]
     public async Task With_WebSocket_alone_the_site_serves_them_on_its_own_port()
     {
         int port = Alone.FreePort();
@@ -57,7 +57,6 @@ internal sealed class SiteNodeTests : VpnNodeTests
 
     [TestCase("v2ray", "tls")]
     [TestCase("xray", "reality", "reality --target localhost:PORT", "tls", "reality --target own")]
-    [Long]
     public async Task The_subscription_and_the_dashboard_keep_their_URLs_under_every_preset(string engine, params string[] presets)
     {
         Prerequisites.Program(engine);
