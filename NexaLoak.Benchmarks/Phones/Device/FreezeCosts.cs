@@ -44,7 +44,7 @@ internal static class FreezeCosts
         await using Phone phone = await Phone.StartAsync(options with { Carrier = carrier, Subscription = await fleet.AddUserAsync(user) });
         phone.Line.Firewall.Drop(flow => Block.FrozenPort.Matches(flow, IPAddress.None));
 
-        // A new engine delays its first handshakes. The app may then start on a reserve, and return to port 443 without having stalled.
+        // The result counts only if the phone has met the freeze.
         await phone.Host.UntilAsync(() => phone.RequestLargePageAsync(seconds: 5), page => !page.IsSuccess, "a page freezes");
         await RequirePagesAsync(fleet, phone, TimeSpan.FromMinutes(4));
         await Task.Delay(SettlingTime);
