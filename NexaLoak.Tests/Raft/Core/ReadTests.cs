@@ -90,6 +90,38 @@ internal sealed class ReadTests
         Assert.That((cluster[1].Reads.Count, cluster[1].FailedReads.Single()), Is.EqualTo((0, read)));
     }
 
+    [TestCase(MessageType.ReadIndexRequest, TestName = "A_follower_expires_only_older_reads_that_wait_for_the_leader")]
+    [TestCase(MessageType.AppendRequest, TestName = "A_follower_expires_only_older_reads_that_wait_for_entries")]
+    public void A_follower_expires_only_older_reads(MessageType lost)
+    {
+        TestCluster cluster = new TestCluster(3, Plain).Elect(1);
+        cluster.Loses = message => message.Type == lost && TestCluster.Touches(message, 2);
+        cluster.Propose(1);
+        cluster.Settle();
+        ulong[] reads = [.. Enumerable.Range(0, 3).Select(_ => cluster[2].Core.RequestRead())];
+        cluster.Settle();
+
+        cluster[2].Core.ExpireReads(reads[1]);
+        cluster.Loses = _ => false;
+        cluster.Pass(40, until: () => cluster[2].Reads.Count > 0);
+
+        Assert.That(cluster[2].FailedReads, Is.EqualTo(reads[..2]));
+        Assert.That(cluster[2].Reads.Select(read => read.Context), Is.EqualTo(reads[2..]));
+    }
+
+    [Test]
+    public void A_leader_expires_no_read()
+    {
+        TestCluster cluster = new TestCluster(3, Plain).Elect(1);
+        ulong read = cluster[1].Core.RequestRead();
+
+        cluster[1].Core.ExpireReads(read);
+        cluster.Settle();
+
+        Assert.That(cluster[1].FailedReads, Is.Empty);
+        Assert.That(cluster[1].Reads.Single().Context, Is.EqualTo(read));
+    }
+
     [Test]
     public void H5_reads_go_on_without_the_minority_that_is_gone()
     {
